@@ -141,23 +141,13 @@ func (c *Cluster) addNode(id int, conf string) (*Node, error) {
 	if err := n.boot(spec); err != nil {
 		return nil, err
 	}
+	if err := n.openNetlink(); err != nil {
+		return nil, err
+	}
 	for l := range c.Opt.Links {
-		ifname := fmt.Sprintf("eth%d", l)
-		if err := addPort(c.port(l, id), ifname, n.init.Process.Pid, c.Opt.MTU, c.bridge(l, "")); err != nil {
+		if err := n.connect(l); err != nil {
 			return nil, err
 		}
-		for _, argv := range [][]string{
-			{"ip", "addr", "add", nodeIP(l, id).String() + "/16", "dev", ifname},
-			{"ip", "addr", "add", nodeIP6(l, id).String() + "/64", "dev", ifname, "nodad"},
-			{"ip", "link", "set", ifname, "up"},
-		} {
-			if out, err := n.Try(argv...); err != nil {
-				return nil, fmt.Errorf("%v: %w: %s", argv, err, out)
-			}
-		}
-	}
-	if out, err := n.Try("ip", "route", "add", "224.0.0.0/4", "dev", "eth0"); err != nil {
-		return nil, fmt.Errorf("multicast route: %w: %s", err, out)
 	}
 	return n, nil
 }

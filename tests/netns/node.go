@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
 
@@ -29,6 +30,7 @@ type Node struct {
 	c       *Cluster
 	dir     string
 	init    *exec.Cmd
+	netlink *netlink.Handle
 	proc    *Proc // the daemon, nil before the first Start
 	procs   []*Proc
 	records int // recorders started, for names
@@ -237,6 +239,7 @@ func (n *Node) shutdown() {
 	for _, p := range n.procs {
 		p.kill()
 	}
+	n.netlink.Close()
 	// The kernel kills what is left of a pid namespace with its process 1, which ends when the last of them is reaped.
 	_ = n.init.Process.Kill()
 	done := make(chan struct{})

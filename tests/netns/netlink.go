@@ -1,0 +1,69 @@
+//go:build linux
+
+package netns
+
+import (
+	"fmt"
+	"net"
+
+	"github.com/vishvananda/netlink"
+	"github.com/vishvananda/netns"
+	"golang.org/x/sys/unix"
+)
+
+// Netlink returns a NETLINK_ROUTE handle in the node's network namespace, for its links, addresses, routes, neighbours
+// and qdiscs. The cluster closes the handle at cleanup.
+func (n *Node) Netlink() *netlink.Handle { return n.netlink }
+
+// Link returns the node's interface with the given name, and fails the test if there is none.
+func (n *Node) Link(name string) netlink.Link {
+	n.c.t.Helper()
+	link, err := n.netlink.LinkByName(name)
+	if err != nil {
+		n.c.t.Fatalf("%s: %s: %v", n.Name, name, err)
+	}
+	return link
+}
+
+func (n *Node) openNetlink() error {
+	ns, err := netns.GetFromPid(n.init.Process.Pid)
+	if err != nil {
+		return fmt.Errorf("open network namespace: %w", err)
+	}
+	defer func() { _ = ns.Close() }()
+	if n.netlink, err = netlink.NewHandleAt(ns, unix.NETLINK_ROUTE); err != nil {
+		return fmt.Errorf("open netlink socket: %w", err)
+	}
+	return nil
+}
+
+// connect attaches the node to one network and assigns its addresses. Multicast is routed through network 0.
+func (n *Node) connect(network int) error {
+	name := fmt.Sprintf("eth%d", network)
+	if err := addPort(n.c.port(network, n.ID), name, n.init.Process.Pid, n.c.Opt.MTU, n.c.bridge(network, "")); err != nil {
+		return err
+	}
+	link, err := n.netlink.LinkByName(name)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	for _, addr := range []*netlink.Addr{
+		{IPNet: &net.IPNet{IP: nodeIP(network, n.ID), Mask: net.CIDRMask(16, 32)}},
+		{IPNet: &net.IPNet{IP: nodeIP6(network, n.ID), Mask: net.CIDRMask(64, 128)}, Flags: unix.IFA_F_NODAD},
+	} {
+		if err := n.netlink.AddrAdd(link, addr); err != nil {
+			return fmt.Errorf("add %v to %s: %w", addr, name, err)
+		}
+	}
+	if err := n.netlink.LinkSetUp(link); err != nil {
+		return fmt.Errorf("set %s up: %w", name, err)
+	}
+	if network != 0 {
+		return nil
+	}
+	multicast := &net.IPNet{IP: net.IPv4(224, 0, 0, 0), Mask: net.CIDRMask(4, 32)}
+	if err := n.netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: multicast, Scope: netlink.SCOPE_LINK}); err != nil {
+		return fmt.Errorf("add multicast route: %w", err)
+	}
+	return nil
+}
