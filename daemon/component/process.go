@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/sched"
 	"github.com/corosync-go/corosync/daemon/loop"
 )
 
@@ -45,13 +47,17 @@ const Launcher = "corosync-component"
 // status if that fails.
 //
 // Threads of the daemon have real-time priority, and a new process has that of the thread that starts
-// it. Go cannot change this between fork and exec. The runner keeps it: in corosync 1.x its services were a part of the daemon.
+// it. Go cannot change this between fork and exec. The runner stays real-time, because in corosync 1.x its services were
+// a part of the daemon. It gets the lowest such priority, so that a busy service cannot delay the token.
 func Launch(args []string) int {
 	if len(args) < 2 {
 		return 2
 	}
-	if filepath.Base(args[1]) != runnerName {
-		_ = unix.SchedSetAttr(0, &unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: unix.SCHED_NORMAL}, 0)
+	runtime.LockOSThread() // the nice value belongs to the thread that calls exec
+	if filepath.Base(args[1]) == runnerName {
+		_ = sched.Set(min(sched.Current(), sched.Lowest))
+	} else {
+		_ = sched.Set(sched.Normal)
 		_ = unix.Setpriority(unix.PRIO_PROCESS, 0, 0)
 	}
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("0"), 0)

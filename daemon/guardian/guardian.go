@@ -41,7 +41,7 @@ var _ net.Guardian = (*Guardian)(nil)
 
 // Start starts the guardian of this process. lock is the pid file, absolute, which this process has locked.
 //
-// It is called on a goroutine that is not locked to a real-time thread: the guardian is scheduled as the thread that starts it.
+// The guardian inherits the priority of this process.
 func Start(lock string, log Logger) (*Guardian, error) {
 	fd, err := unix.PidfdOpen(os.Getpid(), 0)
 	if err != nil {

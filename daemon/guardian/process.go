@@ -1,14 +1,12 @@
 package guardian
 
 import (
-	"net/netip"
 	"os"
 	"os/signal"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/net"
-	"github.com/corosync-go/corosync/daemon/net/machine"
+	"github.com/corosync-go/corosync/daemon/internal/sched"
 )
 
 // Descriptors of the guardian.
@@ -59,10 +57,7 @@ func prepare() {
 	_ = os.WriteFile("/proc/self/comm", []byte(Name), 0)
 	// It has next to nothing to give back. The kernel spares it too when it kills the whole cgroup for want of memory.
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("-1000"), 0)
-	// The rehearsal brings into memory what the real thing needs. After it nothing is read from the disk.
-	lo := netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	_ = machine.Transmit(nil, []net.Way{{From: lo, To: netip.AddrPortFrom(lo, 9)}})
-	_ = unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT)
+	_ = sched.LockMemory()
 }
 
 // locked reports whether a process has locked the pid file. The daemon that has died has not any more, so it is the next one.

@@ -1,4 +1,4 @@
-// Package loop is the owner loop: the one goroutine, locked to its thread, on which all daemon state lives.
+// Package loop is the owner loop: the one goroutine on which all daemon state lives.
 //
 // It owns the epoll descriptor, the timers, and the functions that other goroutines post. It reads the clock once per turn.
 // It knows nothing of what it calls.

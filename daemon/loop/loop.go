@@ -45,10 +45,6 @@ type Loop struct {
 
 // New creates a loop with the clock of the machine.
 func New() (*Loop, error) {
-	// A loop that waits keeps its right to run Go code. Others need one of their own.
-	if runtime.GOMAXPROCS(0) < 2 {
-		runtime.GOMAXPROCS(2)
-	}
 	l := &Loop{clk: clock.System{}, wakeFD: -1}
 	var err error
 	if l.wakeFD, err = unix.Eventfd(0, unix.EFD_CLOEXEC|unix.EFD_NONBLOCK); err != nil {
@@ -82,14 +78,21 @@ func (l *Loop) Close() {
 // Now returns the time of the current turn: the reading taken when its wait ended.
 func (l *Loop) Now() clock.Instant { return l.now }
 
-// Run locks the goroutine to its thread and runs turns until Stop. It returns the error of a wait that failed for good,
+// yieldInterval is half the time slice of a goroutine.
+const yieldInterval = 5 * time.Millisecond
+
+// Run runs turns until Stop. It returns the error of a wait that failed for good,
 // which no running kernel reports.
 func (l *Loop) Run() error {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	for !l.stopping {
+	for yielded := l.now; !l.stopping; {
 		if err := l.RunOnce(true); err != nil {
 			return err
+		}
+		// Yielding between turns is cheaper than being preempted in one, after which the runtime's
+		// monitor thread polls every 20 us for a while.
+		if l.now.Sub(yielded) >= yieldInterval {
+			yielded = l.now
+			runtime.Gosched()
 		}
 	}
 	return nil

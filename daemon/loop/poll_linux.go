@@ -17,9 +17,6 @@ type poller struct {
 	fd      int
 	events  []unix.EpollEvent
 	timerFD int // -1 while epoll_pwait2 works
-	parking parking
-	idle    bool // the last wait was a long one
-	watched bool // the watchdog of the Go runtime is awake
 }
 
 func (p *poller) open() error {
@@ -33,7 +30,7 @@ func (p *poller) open() error {
 	if _, err := p.pwait2(0); err == unix.ENOSYS || err == unix.EPERM {
 		return p.openTimer()
 	}
-	return p.parking.open(fd)
+	return nil
 }
 
 func (p *poller) openTimer() error {
@@ -53,7 +50,6 @@ func (p *poller) openTimer() error {
 }
 
 func (p *poller) close() {
-	p.parking.close()
 	if p.timerFD >= 0 {
 		unix.Close(p.timerFD)
 		p.timerFD = -1

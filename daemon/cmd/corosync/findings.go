@@ -10,6 +10,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/sched"
 )
 
 // finding is something that this node finds at home and that will hurt. corosync -t prints it, and
@@ -103,7 +104,7 @@ func examineDisk(dir string) []finding {
 
 // examinePriority says that the daemon has to wait for other programs.
 func examinePriority(cfg *config.Config) []finding {
-	if !cfg.System.SchedRR || realtime() {
+	if !cfg.System.SchedRR || sched.Current() != sched.Normal {
 		return nil
 	}
 	return []finding{{"no-realtime", "the daemon has no real-time priority", "On a busy node others may take it for dead.",

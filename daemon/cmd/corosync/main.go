@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"runtime/debug"
 	"strings"
 
@@ -38,10 +37,6 @@ const usage = `usage:
 
 // pathMax is PATH_MAX: a longer configuration path is refused.
 const pathMax = 4096
-
-// The loop must run on the thread that gets realtime priority, and the main
-// goroutine is locked to the main thread from the beginning.
-func init() { runtime.LockOSThread() }
 
 func main() {
 	if guardian.IsGuardian(os.Args) {

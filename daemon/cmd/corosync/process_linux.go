@@ -11,24 +11,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/sched"
 	"github.com/corosync-go/corosync/daemon/logsys"
 )
 
-// Priorities of SCHED_RR on Linux: the highest and the lowest.
-const (
-	rrPriority     = 99
-	rrPriorityRest = 1
-)
-
-// schedule gives the calling thread the priority that the configuration asks for. The thread must be locked to its goroutine,
-// and will run the loop.
-//
-// The other threads come below it, but before all ordinary work. They do little, yet the loop waits for them at times:
-//
-//   - for the pause of a garbage collection
-//   - every 10 ms under load, when the runtime takes the right to run Go code from the loop and gives it back
-//
-// On a busy machine an ordinary thread would keep the token for milliseconds then.
+// schedule gives all threads the priority that the configuration asks for.
 //
 // If the system does not permit it, that is a warning. Only a malformed priority is an error.
 func schedule(s *config.System, log logsys.Logger) error {
@@ -40,15 +27,15 @@ func schedule(s *config.System, log logsys.Logger) error {
 		moveToRootCgroup(log)
 	}
 	if s.SchedRR {
-		err := roundRobin()
+		err := sched.Set(sched.Highest)
 		if err != nil && s.MoveToRootCgroup == "auto" {
 			// A cgroup without realtime budget refuses; the root has one.
 			moveToRootCgroup(log)
-			err = roundRobin()
+			err = sched.Set(sched.Highest)
 		}
 		prio = 0
 		if err != nil {
-			log.Warningf("Could not set SCHED_RR at priority %d: %s", rrPriority, errnoText(err))
+			log.Warningf("Could not set SCHED_RR at priority %d: %s", sched.Highest, errnoText(err))
 			prio = math.MinInt32
 		}
 	}
@@ -78,58 +65,10 @@ func niceValue(s string) (int, error) {
 	return int(n), nil
 }
 
-// roundRobin makes all threads SCHED_RR, the calling one with the highest priority. Threads made later have the low one:
-// they are children of those that are there now, and never of one that is locked to its goroutine.
-func roundRobin() error {
-	if err := setPolicy(0, unix.SCHED_RR, rrPriority); err != nil {
-		return err
-	}
-	others(unix.SCHED_RR, rrPriorityRest)
-	return nil
-}
-
-// setPolicy schedules one thread, 0 for the calling one. Its children are ordinary, unless others reaches them.
-func setPolicy(tid int, policy, priority uint32) error {
-	return unix.SchedSetAttr(tid, &unix.SchedAttr{
-		Size: unix.SizeofSchedAttr, Policy: policy, Flags: unix.SCHED_FLAG_RESET_ON_FORK, Priority: priority,
-	}, 0)
-}
-
-// others schedules all threads but the calling one. Their children are scheduled as they are.
-func others(policy, priority uint32) {
-	self := unix.Gettid()
-	// Another thread may be born of one that was not reached yet, so look again until nothing is new.
-	for done := map[int]bool{self: true}; ; {
-		tasks, err := os.ReadDir("/proc/self/task")
-		if err != nil {
-			return // without /proc the threads stay as they are
-		}
-		fresh := false
-		for _, t := range tasks {
-			tid, err := strconv.Atoi(t.Name())
-			if err != nil || done[tid] {
-				continue
-			}
-			done[tid], fresh = true, true
-			// A thread may have ended meanwhile.
-			_ = unix.SchedSetAttr(tid, &unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: policy, Priority: priority}, 0)
-		}
-		if !fresh {
-			return
-		}
-	}
-}
-
-// realtime says whether the calling thread has real-time priority.
-func realtime() bool {
-	a, err := unix.SchedGetAttr(0, 0)
-	return err == nil && a.Policy == unix.SCHED_RR
-}
-
 // moveToRootCgroup puts the process into the root of the cpu controller.
 // Failures are warnings.
 func moveToRootCgroup(log logsys.Logger) {
-	tasks := "/sys/fs/cgroup/cpu/tasks"
+	tasks := "/sys/fs/cgroup/cpu/cgroup.procs" // the file "tasks" would move one thread only
 	switch {
 	case readable("/sys/fs/cgroup/cpu/cpu.rt_runtime_us"):
 		log.Debugf("Moving main pid to cgroup v1 root cgroup")
@@ -160,15 +99,11 @@ func readable(path string) bool {
 	return true
 }
 
-// lockMemory keeps the process's pages in memory once they have been touched:
-// MCL_ONFAULT, because the Go runtime reserves far more than it uses.
+// lockMemory locks the process into memory. Failures are warnings.
 func lockMemory(log logsys.Logger) {
-	inf := &unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}
-	if err := unix.Setrlimit(unix.RLIMIT_MEMLOCK, inf); err != nil {
+	if err := sched.LockMemory(); errors.Is(err, sched.ErrMemoryLimit) {
 		log.Warningf("Could not increase RLIMIT_MEMLOCK, not locking memory: %s", errnoText(err))
-		return
-	}
-	if err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT); err != nil {
+	} else if err != nil {
 		log.Warningf("Could not lock memory of service to avoid page faults: %s", errnoText(err))
 	}
 }

@@ -151,7 +151,7 @@ func (s *server) turnEnd() {
 		return
 	}
 	debug.SetGCPercent(-1) // the node stands still now
-	defer debug.SetGCPercent(garbagePercent)
+	defer debug.SetGCPercent(s.gcPercent)
 	state := handover.Save()
 	s.node.Hand(state)
 	s.services.Hand(state)

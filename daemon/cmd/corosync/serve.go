@@ -45,6 +45,8 @@ type server struct {
 	lockFile string
 	lock     *pidFile // keeps a second instance out
 
+	gcPercent int // restored after a live upgrade has paused the collector
+
 	replacing bool       // another program is being started
 	next      *successor // which waits for the node
 
@@ -52,11 +54,7 @@ type server struct {
 	ended  bool // Exit was called
 }
 
-// garbagePercent is what may be garbage beside what is in use. The loop makes next to none, so collections are rare even then, and
-// the memory that a flood has needed stays small.
-const garbagePercent = 25
-
-// serve runs the daemon on this goroutine and returns the exit code. main has locked it to its thread. lockFile keeps a
+// serve runs the daemon on this goroutine and returns the exit code. lockFile keeps a
 // second instance out. up is told when this one serves. from, optional, is the process that has the node until now.
 func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile string, up *child, from *predecessor) (code int) {
 	s := &server{sys: sys, log: sys.Logger("MAIN"), cfg: cfg, db: db, lockFile: lockFile, dumps: dumps{now: time.Now}}
@@ -78,7 +76,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		return exitMainConfig
 	}
 	lockMemory(s.log)
-	debug.SetGCPercent(garbagePercent)
+	s.gcPercent = tuneRuntime()
 	if from == nil {
 		warnExposed(cfg, sys.Settings(), s.log)
 		if w := outlasted(&cfg.Totem.Params, "/"); w != "" {
@@ -156,9 +154,6 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		var slow []finding
 		s.offload(func() { slow = examineDisk(cfg.System.StateDir) }, func() { publish(slow, db) })
 	}
-	if realtime() {
-		watchPriority(lp, s.log, s.node.Delivered)
-	}
 	lp.OnTurnEnd(s.turnEnd)
 	if from != nil {
 		if err := s.takeOver(from, state); err != nil {
@@ -183,14 +178,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 // guard starts the guardian. The daemon works without it too.
 func (s *server) guard(lockFile string) {
 	var err error
-	done := make(chan struct{})
-	// The guardian is scheduled as the thread that starts it. This one has the highest priority, for itself alone.
-	go func() {
-		defer close(done)
-		s.guardian, err = guardian.Start(lockFile, s.log)
-	}()
-	<-done
-	if err != nil {
+	if s.guardian, err = guardian.Start(lockFile, s.log); err != nil {
 		s.log.Warningf("Without a guardian the other nodes notice a crash of this daemon only when the token is lost: %v", err)
 	}
 }

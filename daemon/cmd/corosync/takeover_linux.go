@@ -120,7 +120,7 @@ func (s *server) takeOver(from *predecessor, state *handover.State) error {
 	if err := from.take(); err != nil {
 		return err
 	}
-	time.AfterFunc(garbageRest, func() { debug.SetGCPercent(garbagePercent) })
+	time.AfterFunc(garbageRest, func() { debug.SetGCPercent(s.gcPercent) })
 	s.sys.Quiet(false)
 	s.log.Noticef("Corosync Cluster Engine %s (commit %s) has taken the place of the process before", version, source())
 	s.replaced(fmt.Sprintf("done: process %d, version %s, commit %s", os.Getpid(), version, source()))
