@@ -4,7 +4,8 @@
  * A handle database: a table of reference-counted objects that are named by
  * 64-bit handles. It is libqb's, under other names; a program that uses it links
  * with -lqb. The client libraries need nothing of it, and it is here for
- * programs that have always found it here.
+ * programs that have always found it here. Without libqb's headers, this file
+ * declares only hdb_handle_t and its formats.
  *
  * An object lives while its count is above zero. hdb_handle_create gives it a
  * count of one, hdb_handle_get adds one, hdb_handle_put takes one away, and
@@ -27,6 +28,24 @@
 #include <pthread.h>
 #include <stdint.h>
 #include <inttypes.h>
+#include <unistd.h>
+
+/* A compiler without __has_include needs libqb. */
+#ifdef __has_include
+#if !__has_include(<qb/qbhdb.h>)
+#define HDB_WITHOUT_LIBQB
+#endif
+#endif
+
+#ifdef HDB_WITHOUT_LIBQB
+
+typedef uint64_t hdb_handle_t;
+
+#define HDB_D_FORMAT "%" PRIu64
+#define HDB_X_FORMAT "%" PRIx64
+
+#else
+
 #include <qb/qbhdb.h>
 
 typedef qb_handle_t hdb_handle_t;
@@ -139,5 +158,7 @@ static inline unsigned long long hdb_nocheck_convert(unsigned int handle)
 {
 	return qb_hdb_nocheck_convert(handle);
 }
+
+#endif /* HDB_WITHOUT_LIBQB */
 
 #endif /* HDB_H_DEFINED */

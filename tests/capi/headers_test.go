@@ -42,15 +42,12 @@ func debianHeaders(t *testing.T) string {
 // ourHeaders is the include directory of the tree.
 func ourHeaders() string { return "../../include" }
 
-// compiler skips where there is no C compiler, or no libqb, which hdb.h includes.
+// compiler skips where there is no C compiler.
 func compiler(t *testing.T) string {
 	t.Helper()
 	cc, err := exec.LookPath("gcc")
 	if err != nil {
 		t.Skip("skip: gcc is not installed")
-	}
-	if _, err := os.Stat("/usr/include/qb/qbhdb.h"); err != nil {
-		t.Skip("skip: libqb's headers are not installed (Debian: libqb-dev)")
 	}
 	return cc
 }
