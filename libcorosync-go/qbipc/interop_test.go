@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cabi"
@@ -236,6 +237,9 @@ func echoAndEvents(t *testing.T, c *Client) {
 func inNamespace(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv("QBIPC_INSIDE") == t.Name() {
+		if err := netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: "lo"}}); err != nil {
+			t.Fatal(err)
+		}
 		return true
 	}
 	args := []string{"--net", "--mount", "--propagation", "private"}
@@ -246,7 +250,7 @@ func inNamespace(t *testing.T) bool {
 		t.Skip("no namespaces: ", err)
 	}
 	cmd := exec.Command("unshare", append(args, "sh", "-c",
-		"mount -t tmpfs none /dev/shm && mount -t tmpfs none /run && ip link set lo up && exec \"$@\"", "sh",
+		"mount -t tmpfs none /dev/shm && mount -t tmpfs none /run && exec \"$@\"", "sh",
 		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=50s")...)
 	cmd.Env = append(os.Environ(), "QBIPC_INSIDE="+t.Name())
 	out, err := cmd.CombinedOutput()

@@ -2,7 +2,7 @@
 // clusters, and say what the nodes made of it.
 //
 //	corosync-lab cut 1 2 ---- socket ----> keeper: a cluster of tests/netns, in namespaces
-//	                                        |  nft, bridges, signals   ^ rings, quorum, links
+//	                                        |  drops, bridges, signals ^ rings, quorum, links
 //	                                        v                          |
 //	                                       node 1: corosync <---- observer (this program again)
 //

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // fault is one thing that is wrong with the network. What passes follows from the list of them.
@@ -89,20 +91,20 @@ func (w network) hears(link, node, from int) bool {
 // connected tells whether two nodes hear each other on a link: one way alone is no use to the daemon.
 func (w network) connected(link, a, b int) bool { return w.hears(link, a, b) && w.hears(link, b, a) }
 
-// filter has the expressions of nftables for what a node loses.
-func (w network) filter(node, links int, address func(node, link int) string) []string {
-	var drop []string
+// filter returns the rules for the inbound packets that a node loses.
+func (w network) filter(node, links int, address func(node, link int) string) []netns.DropRule {
+	var drop []netns.DropRule
 	for _, f := range w {
 		if f.kind != loss && f.kind != cut || f.nodes[0] != node {
 			continue
 		}
 		if f.kind == loss {
-			drop = append(drop, fmt.Sprintf(`iifname != "lo" numgen random mod 10000 < %d`, int(f.share*100+0.5)))
+			drop = append(drop, netns.DropRule{Percent: f.share})
 			continue
 		}
 		for l := range links {
 			if f.on(l) {
-				drop = append(drop, "ip saddr "+address(f.nodes[1], l))
+				drop = append(drop, netns.DropRule{From: address(f.nodes[1], l), Percent: 100})
 			}
 		}
 	}

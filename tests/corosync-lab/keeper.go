@@ -36,7 +36,7 @@ func keep(dir string) int {
 	inside := netns.Staged()
 	if !inside {
 		unix.CloseOnExec(lockFD)
-		// An ordinary user of Debian has no /usr/sbin there, where ip and nft are.
+		// An ordinary user of Debian has no /usr/sbin there, where corosync and Pacemaker are.
 		_ = os.Setenv("PATH", strings.TrimPrefix(os.Getenv("PATH")+":/usr/local/sbin:/usr/sbin:/sbin", ":"))
 	}
 	code := netns.Stage(func() int { return serve(place{filepath.Base(dir), dir}) })

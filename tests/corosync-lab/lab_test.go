@@ -119,7 +119,6 @@ func (u *user) nothingLeft() {
 
 // A session, from the first command to the last.
 func TestSession(t *testing.T) {
-	netns.Need(t, "nft")
 	u := newUser(t)
 	u.types("status", 1, "begin with `corosync-lab up`")
 	u.types("up", 0, `(?s)3 nodes, knet, 2 links each.* 3 of 3 nodes, quorate`)

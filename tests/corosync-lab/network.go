@@ -5,9 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -100,11 +98,6 @@ func (l *lab) change(w network, say printf) error {
 
 // force brings the network to another state and says what is new.
 func (l *lab) force(w network, say printf) error {
-	for _, f := range w {
-		if _, err := exec.LookPath("nft"); err != nil && (f.kind == cut || f.kind == loss) {
-			return errors.New("nft is not installed (Debian: nftables); partition, and cut with one node, work without it")
-		}
-	}
 	old := l.network.lines()
 	l.mu.Lock()
 	l.network = w
@@ -143,8 +136,12 @@ func (l *lab) apply() {
 			}
 		}
 		drop := l.network.filter(n.ID, l.plan.Links, func(node, link int) string { return l.Node(node).IP(link) })
-		if all := strings.Join(drop, ";"); l.applied[n.ID] != all {
-			n.Filter(drop...)
+		all := ""
+		if len(drop) > 0 {
+			all = fmt.Sprint(drop)
+		}
+		if l.applied[n.ID] != all {
+			n.DropInbound(drop...)
 			l.applied[n.ID] = all
 		}
 	}

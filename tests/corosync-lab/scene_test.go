@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -104,7 +105,7 @@ func TestNetwork(t *testing.T) {
 		}
 	}
 	address := func(node, link int) string { return string([]byte{'a' + byte(node), '0' + byte(link)}) }
-	if got := strings.Join(w.filter(3, 2, address), ";"); got != `ip saddr b0;ip saddr b1;iifname != "lo" numgen random mod 10000 < 1000` {
+	if got := fmt.Sprint(w.filter(3, 2, address)); got != "[{b0 100} {b1 100} { 10}]" {
 		t.Error(got)
 	}
 	w = w.add(fault{kind: loss, nodes: []int{2}}).add(fault{kind: loss, nodes: []int{3}})

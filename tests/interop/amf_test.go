@@ -141,14 +141,14 @@ func TestComponent(t *testing.T) {
 	ends := func(id, pid int) {
 		t.Helper()
 		s.Eventually(formTimeout, func() error {
-			if _, err := s.Node(id).Try("kill", "-0", strconv.Itoa(pid)); err == nil {
+			if _, err := s.Node(id).Try("sh", "-c", "kill -0 "+strconv.Itoa(pid)); err == nil {
 				return fmt.Errorf("the component of node %d lives on", id)
 			}
 			return nil
 		})
 	}
 	signal := func(id int, name string) func() {
-		return func() { s.Node(id).Exec("kill", "-"+name, strconv.Itoa(pid)) }
+		return func() { s.Node(id).Exec("sh", "-c", "kill -"+name+" "+strconv.Itoa(pid)) }
 	}
 	moves("the process dies", signal(1, "KILL"), 2, 3)
 	moves("the process does not answer health checks", signal(2, "USR1"), 3, 1)
@@ -181,7 +181,7 @@ func TestComponent(t *testing.T) {
 	t.Log("the daemon is replaced, and nothing happens")
 	said = s.said()
 	s.Node(3).Exec(cfgtool, "--replace")
-	s.Node(3).Exec("kill", "-0", strconv.Itoa(pid))
+	s.Node(3).Exec("sh", "-c", "kill -0 "+strconv.Itoa(pid))
 	if now := s.said(); !maps.Equal(now, said) {
 		t.Errorf("components have said %v lines, before %v", now, said)
 	}

@@ -384,7 +384,7 @@ func (l *syslogListener) groups() [][]string {
 
 // TestNotifydAlone compares the ways the two programs start and end.
 func TestNotifydAlone(t *testing.T) {
-	netns.Need(t, "corosync-notifyd")
+	netns.Need(t, "corosync-notifyd", "pgrep", "ps")
 	c := netns.New(t, netns.Options{Nodes: 1})
 	n := c.Node(1)
 	log := listenSyslog(t, n)

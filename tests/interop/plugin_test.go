@@ -144,6 +144,7 @@ func TestSAForumFunctions(t *testing.T) {
 // programs with its own libraries on them. COROSYNC_OPENAIS is a prefix with openais and corosync 1.4, built by hand,
 // and COROSYNC_OPENAIS_TESTS the directory of the test programs.
 func TestPlugins(t *testing.T) {
+	netns.Need(t, "pkill")
 	prefix := openais(t)
 	dir := withRunner(t)
 	sources, err := filepath.Glob("../../lcr/plugin/*.c")

@@ -31,7 +31,7 @@ const chaosHeal = 60 * time.Second
 //
 // A ring that failed is repeated by its seed. The schedule is then the same; what the machine makes of it is not.
 func TestChaos(t *testing.T) {
-	Need(t, "corosync-quorumtool", "corosync-cfgtool", "ip", "tc")
+	Need(t, "corosync-quorumtool", "corosync-cfgtool")
 	first, episodes, faults := uint64(1), 2, 20*time.Second
 	if s := os.Getenv("COROSYNC_CHAOS"); s != "" {
 		total, err := time.ParseDuration(s)
@@ -240,7 +240,7 @@ func (c *chaos) kill(n *Node) {
 // connect starts the client of a node.
 func (c *chaos) connect(n *Node) { c.clients[n.ID] = n.Record(c.plan.loads[n.ID-1]) }
 
-// try runs a command that may fail because of another fault: an interface that is down has no neighbours.
+// try runs a command that may fail, such as one that fills a file system.
 func (c *chaos) try(n *Node, argv ...string) {
 	c.logf("%s: %v", n.Name, argv)
 	_, _ = n.Try(argv...)
@@ -294,30 +294,25 @@ func (c *chaos) actions(f chaosFault) []action {
 	case "partition":
 		return []action{from(func() { c.Partition(f.groups...) }), to(c.Heal)}
 	case "one-way":
-		each := func(argv func(to *Node) []string) func() {
+		each := func(do func(sender, receiver *Node)) func() {
 			return func() {
 				for _, p := range f.paths {
-					c.try(c.Node(p[0]), argv(c.Node(p[1]))...)
+					do(c.Node(p[0]), c.Node(p[1]))
 				}
 			}
 		}
-		// An address that nobody has: the frames leave and arrive nowhere.
-		return []action{from(each(func(to *Node) []string {
-			return []string{"ip", "neigh", "replace", to.IP(0), "lladdr", "02:00:00:00:00:0f", "dev", "eth0", "nud", "permanent"}
-		})), to(each(func(to *Node) []string { return []string{"ip", "neigh", "del", to.IP(0), "dev", "eth0"} }))}
+		return []action{from(each((*Node).misdirect)), to(each((*Node).endMisdirect))}
 	case "interface":
-		return []action{from(func() { c.try(n, "ip", "link", "set", "eth0", "down") }), to(func() {
-			n.Exec("ip", "link", "set", "eth0", "up")
-			n.Exec("ip", "route", "replace", "224.0.0.0/4", "dev", "eth0")
+		return []action{from(func() { n.interfaceDown("eth0") }), to(func() {
+			n.interfaceUp("eth0")
+			n.configured("multicast route", n.routeMulticast(n.Link("eth0")))
 		})}
 	case "cable":
 		return []action{from(func() { c.SetLink(0, n.ID, false) }), to(func() { c.SetLink(0, n.ID, true) })}
 	case "narrow":
 		return []action{
-			from(func() {
-				n.Exec("tc", "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", "8mbit", "burst", "8kb", "limit", "24kb")
-			}),
-			to(func() { n.Exec("tc", "qdisc", "del", "dev", "eth0", "root") }),
+			from(func() { n.configured("limit the rate", n.Netlink().QdiscReplace(n.narrowQdisc())) }),
+			to(func() { n.configured("remove the rate limit", n.Netlink().QdiscDel(n.narrowQdisc())) }),
 		}
 	case "full-disk":
 		return []action{from(func() {

@@ -70,7 +70,7 @@ func TestComponent(t *testing.T) {
 
 	t.Log("the service crashes on node 1")
 	pid := row(1)[3]
-	c.Node(1).Exec("kill", "-9", pid)
+	c.Node(1).Exec("sh", "-c", "kill -9 "+pid)
 	if code, ok := watcher.Wait(patience); !ok || code == 0 {
 		t.Errorf("the client has ended: %v, status %d", ok, code)
 	}

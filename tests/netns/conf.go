@@ -55,7 +55,7 @@ type Options struct {
 	// Dir is where the directory of the cluster is made; empty means the temporary directory.
 	Dir string
 	// Tools is the directory of the client tools that the harness itself uses
-	// for waiting; empty means the ones in PATH.
+	// for waiting; empty means the ones in PATH, or else those of this tree.
 	Tools string
 }
 

@@ -120,31 +120,13 @@ func Build(pkg string) (string, error) {
 // test binary. It skips the test where there is no compiler or no header.
 func BuildC(t testing.TB, src string, libs ...string) string {
 	t.Helper()
-	cc, err := exec.LookPath("gcc")
-	if err != nil {
-		t.Skip("skip: gcc is not installed")
-	}
 	for _, l := range libs {
 		h := "/usr/include/corosync/" + l + ".h"
 		if _, err := os.Stat(h); err != nil {
 			t.Skipf("skip: %s is not installed (Debian: lib%s-dev)", h, l)
 		}
 	}
-	p, err := buildOnce("c "+src, func(dir string) (string, error) {
-		out := filepath.Join(dir, filepath.Base(src)+".bin")
-		args := []string{"-O1", "-g", "-Wall", "-o", out, src}
-		for _, l := range libs {
-			args = append(args, "-l"+l)
-		}
-		if msg, err := exec.Command(cc, args...).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("gcc %v: %w\n%s", args, err, msg)
-		}
-		return out, nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p
+	return compileC(t, src, nil, libs)
 }
 
 // BuildLibraries makes the C libraries of this tree, once per test binary, and returns their directory, which every user

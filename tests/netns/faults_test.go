@@ -4,11 +4,14 @@ package netns
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/vishvananda/netlink"
 
 	"github.com/corosync-go/corosync/tests/history"
 )
@@ -43,16 +46,18 @@ func TestInterfaceDown(t *testing.T) {
 		c.UpAndFormed(formTimeout)
 		c.RecordAll(Load{Rate: 200, Size: "64:4000", Again: true})
 		c.WaitGroup(formTimeout)
-		addr := c.Node(2).IP(0) + "/16"
-		for _, do := range [][2][]string{
-			{{"ip", "link", "set", "eth0", "down"}, {"ip", "link", "set", "eth0", "up"}},
-			{{"ip", "addr", "del", addr, "dev", "eth0"}, {"ip", "addr", "add", addr, "dev", "eth0"}},
-			{{"ip", "link", "set", "eth0", "down"}, {"ip", "link", "set", "eth0", "up"}},
-		} {
-			c.Node(2).Exec(do[0]...)
+		n := c.Node(2)
+		addr := &netlink.Addr{IPNet: &net.IPNet{IP: nodeIP(0, n.ID), Mask: net.CIDRMask(16, 32)}}
+		flap := [2]func(){func() { n.interfaceDown("eth0") }, func() { n.interfaceUp("eth0") }}
+		readdress := [2]func(){
+			func() { n.configured("remove the address", n.Netlink().AddrDel(n.Link("eth0"), addr)) },
+			func() { n.configured("add the address", n.Netlink().AddrAdd(n.Link("eth0"), addr)) },
+		}
+		for _, do := range [][2]func(){flap, readdress, flap} {
+			do[0]()
 			c.WaitRing(formTimeout, 1, 3)
 			c.WaitRing(formTimeout, 2)
-			c.Node(2).Exec(do[1]...)
+			do[1]()
 			c.WaitRing(formTimeout)
 			c.WaitGroup(formTimeout)
 		}

@@ -10,6 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+
 	"github.com/corosync-go/corosync/tests/history"
 )
 
@@ -153,9 +156,10 @@ func TestKnetLinkFaults(t *testing.T) {
 	flows("link 1 of node 2 is down")
 	c.SetLink(1, 2, true)
 	c.Node(2).WaitLog("link: 1 is up", strings.LastIndex(c.Node(2).ReadLog(), "link: 1 is down"), 20*time.Second)
-	c.Node(2).Exec("ip", "route", "add", "blackhole", c.Node(1).IP(0)+"/32")
+	blackhole := &netlink.Route{Dst: netlink.NewIPNet(nodeIP(0, 1)), Type: unix.RTN_BLACKHOLE}
+	c.Node(2).configured("add a blackhole route", c.Node(2).Netlink().RouteAdd(blackhole))
 	flows("node 2 cannot send to node 1 on link 0")
-	c.Node(2).Exec("ip", "route", "del", "blackhole", c.Node(1).IP(0)+"/32")
+	c.Node(2).configured("remove the blackhole route", c.Node(2).Netlink().RouteDel(blackhole))
 	if now := c.WaitRing(time.Second); now != ring {
 		t.Errorf("ring %s, was %s", now, ring)
 	}

@@ -127,7 +127,7 @@ func knetFaults(t *testing.T, ds []Daemon) {
 	for _, n := range c.Nodes {
 		for l := range 2 {
 			// The filter would otherwise see many small datagrams of one call as a large one.
-			n.Exec("ip", "link", "set", fmt.Sprintf("eth%d", l), "gso_max_segs", "1")
+			n.configured("gso_max_segs 1", n.Netlink().LinkSetGSOMaxSegs(n.Link(fmt.Sprintf("eth%d", l)), 1))
 		}
 	}
 	stays("large packets are lost", everywhere(large...), everywhere())

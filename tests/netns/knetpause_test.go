@@ -29,7 +29,7 @@ var losses = []struct {
 		// The token goes from node 1 to 2 to 3.
 		c.Node(1).Filter(fmt.Sprintf("ip saddr %s", c.Node(2).IP(l)))
 	}},
-	{"interface", func(c *Cluster, l int) { c.Node(2).Exec("ip", "link", "set", fmt.Sprintf("eth%d", l), "down") }},
+	{"interface", func(c *Cluster, l int) { c.Node(2).interfaceDown(fmt.Sprintf("eth%d", l)) }},
 }
 
 // pauses returns the longest time without a delivery on any node, for each loss.

@@ -61,8 +61,13 @@ func (n *Node) connect(network int) error {
 	if network != 0 {
 		return nil
 	}
+	return n.routeMulticast(link)
+}
+
+// routeMulticast sets the route for IPv4 multicast, which the kernel removes when the link goes down.
+func (n *Node) routeMulticast(link netlink.Link) error {
 	multicast := &net.IPNet{IP: net.IPv4(224, 0, 0, 0), Mask: net.CIDRMask(4, 32)}
-	if err := n.netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: multicast, Scope: netlink.SCOPE_LINK}); err != nil {
+	if err := n.netlink.RouteReplace(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: multicast, Scope: netlink.SCOPE_LINK}); err != nil {
 		return fmt.Errorf("add multicast route: %w", err)
 	}
 	return nil

@@ -10,7 +10,17 @@ import (
 	"time"
 )
 
-func TestMain(m *testing.M) { Main(m) }
+func TestMain(m *testing.M) {
+	os.Exit(Stage(func() int {
+		if ok, _ := Supported(); ok {
+			if err := ProvideTools("corosync-quorumtool", "corosync-cfgtool", "corosync-cmapctl", "corosync-cpgtool"); err != nil {
+				fmt.Fprintln(os.Stderr, err)
+				return 1
+			}
+		}
+		return m.Run()
+	}))
+}
 
 // kinds are the daemons that every scenario runs on: the C daemon shows that
 // the scenario is sound.

@@ -99,7 +99,7 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 		most, late = max(most, end[i]-first[i]), max(late, end[i]-half[i])
 	}
 	for _, cut := range cuts {
-		c.Node(cut[0]).Exec("ip", "neigh", "del", c.Node(cut[1]).IP(0), "dev", "eth0")
+		c.Node(cut[0]).endMisdirect(c.Node(cut[1]))
 	}
 	healed := time.Now()
 	c.WaitRing(formTimeout)
@@ -129,7 +129,7 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 // not with multicast.
 func (c *Cluster) Silence(from, to int) {
 	c.t.Helper()
-	c.Node(from).Exec("ip", "neigh", "replace", c.Node(to).IP(0), "lladdr", "02:00:00:00:ff:ff", "dev", "eth0", "nud", "permanent")
+	c.Node(from).misdirect(c.Node(to))
 }
 
 // Ask starts a program on the node that asks at an interval, in milliseconds, whether it is quorate.

@@ -67,7 +67,7 @@ func TestQuorumProvider(t *testing.T) {
 	t.Log("the provider of node 2 is killed, and started again")
 	pid := row(2)[3]
 	before := len(c.Node(2).ReadLog())
-	c.Node(2).Exec("kill", "-9", pid)
+	c.Node(2).Exec("sh", "-c", "kill -9 "+pid)
 	c.Eventually(patience, func() error {
 		if r := row(2); r[3] == pid || r[2] != "quorate" {
 			return fmt.Errorf("%v", r)
@@ -93,21 +93,21 @@ func TestQuorumProvider(t *testing.T) {
 
 	t.Log("the provider of node 3 hangs")
 	pid = row(3)[3]
-	c.Node(3).Exec("kill", "-STOP", pid)
+	c.Node(3).Exec("sh", "-c", "kill -STOP "+pid)
 	quorate("3", "No", 3)
 	quorate("3", "Yes", 1, 2)
-	c.Node(3).Exec("kill", "-CONT", pid)
+	c.Node(3).Exec("sh", "-c", "kill -CONT "+pid)
 	quorate("3", "Yes", 3)
 
 	t.Log("the provider of node 1 hangs, and then node 1 is cut off")
 	pid = row(1)[3]
 	s = c.sample()
-	c.Node(1).Exec("kill", "-STOP", pid)
+	c.Node(1).Exec("sh", "-c", "kill -STOP "+pid)
 	c.Partition([]int{1}, []int{2, 3})
 	quorate("2", "Yes", 2, 3)
 	quorate("1", "No", 1)
 	s.judge(t, "cut off with a provider that hangs")
-	c.Node(1).Exec("kill", "-CONT", pid)
+	c.Node(1).Exec("sh", "-c", "kill -CONT "+pid)
 	c.Heal()
 	quorate("3", "Yes", 1, 2, 3)
 

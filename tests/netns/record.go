@@ -45,10 +45,10 @@ type Recorder struct {
 
 // Record starts a recorder on the node. The program is compiled from
 // testdata/recorder.c against the distribution's libcpg, so that the judge
-// does not depend on a library of ours.
+// does not depend on a library of ours; without that libcpg, against ours.
 func (n *Node) Record(l Load) *Recorder {
 	n.c.t.Helper()
-	bin := BuildC(n.c.t, filepath.Join(moduleRoot(n.c.t), "tests/netns/testdata/recorder.c"), "cpg")
+	bin := buildClient(n.c.t, "recorder.c", "cpg")
 	r := &Recorder{Node: n, Path: n.recording("")}
 	argv := []string{bin, "-o", r.Path, "-r", fmt.Sprint(l.Rate)}
 	if l.Size != "" {
@@ -89,8 +89,7 @@ type Watcher struct {
 	proc *Proc
 }
 
-// Watch starts a watcher on the node, compiled against the distribution's libraries. It connects again when the daemon goes
-// away.
+// Watch starts a watcher on the node, compiled like the recorder. It connects again when the daemon goes away.
 func (n *Node) Watch() *Watcher {
 	n.c.t.Helper()
 	return n.watch()
@@ -98,7 +97,7 @@ func (n *Node) Watch() *Watcher {
 
 func (n *Node) watch(options ...string) *Watcher {
 	n.c.t.Helper()
-	bin := BuildC(n.c.t, filepath.Join(moduleRoot(n.c.t), "tests/netns/testdata/watcher.c"), "quorum", "cfg")
+	bin := buildClient(n.c.t, "watcher.c", "quorum", "cfg")
 	w := &Watcher{Node: n, Path: n.recording(".watch")}
 	w.proc = n.Spawn("watcher", append([]string{bin, "-o", w.Path}, options...)...)
 	n.c.watchers = append(n.c.watchers, w)

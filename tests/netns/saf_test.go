@@ -124,7 +124,9 @@ func TestAnsweredWrites(t *testing.T) {
 			}
 			more()
 		}
-		c.Node(1).Exec("nft", "add table inet mute; add chain inet mute out { type filter hook output priority 0; policy drop; }")
+		for _, peer := range c.Nodes[1:] {
+			peer.DropInbound(DropRule{From: c.Node(1).IP(0), Percent: 100})
+		}
 		c.WaitQuorate(patience, false, 1)
 		c.WaitQuorate(patience, true, 2)
 		for i, p := range running {
@@ -136,7 +138,9 @@ func TestAnsweredWrites(t *testing.T) {
 			}
 		}
 		if round < rounds-1 {
-			c.Node(1).Exec("nft", "delete table inet mute")
+			for _, peer := range c.Nodes[1:] {
+				peer.DropInbound()
+			}
 			c.WaitRing(patience)
 		}
 	}

@@ -4,7 +4,6 @@ package netns
 
 import (
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -58,13 +57,6 @@ func ParseStatus(out string) (Status, error) {
 	st.RingID = st.Fields["Ring ID"]
 	st.Quorate = st.Fields["Quorate"] == "Yes"
 	return st, nil
-}
-
-func (c *Cluster) tool(name string) string {
-	if c.Opt.Tools != "" {
-		return filepath.Join(c.Opt.Tools, name)
-	}
-	return name
 }
 
 // Status asks the node's daemon. An error means that it does not answer (yet).
