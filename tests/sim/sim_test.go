@@ -37,21 +37,9 @@ func env(t *testing.T, key string, def uint64) uint64 {
 // they are seeds of partial networks, with GUARDIANS=1 the usual ones with guardians, with REPLACE=1 those with daemons that are
 // replaced while they run, with ADMIN=1 those with a configuration that changes.
 func TestSim(t *testing.T) {
-	plan := NewPlan
-	if os.Getenv("PARTIAL") != "" {
-		plan = NewPartialPlan
-	}
-	if os.Getenv("GUARDIANS") != "" {
-		plan = NewGuardedPlan
-	}
-	if os.Getenv("ADMIN") != "" {
-		plan = NewAdministeredPlan
-	}
-	if os.Getenv("REPLACE") != "" {
-		plan = NewReplacedPlan
-	}
+	mode := selectedMode(os.Getenv)
 	if s := os.Getenv("SEED"); s != "" {
-		replay(t, plan(env(t, "SEED", 0)))
+		replay(t, mode.plan(env(t, "SEED", 0)))
 		return
 	}
 	if s := os.Getenv("PLAN"); s != "" {
@@ -71,7 +59,7 @@ func TestSim(t *testing.T) {
 	if testing.Short() {
 		seeds = min(seeds, 30)
 	}
-	runSeeds(t, env(t, "FIRST", 1), seeds, plan)
+	runSeeds(t, env(t, "FIRST", 1), seeds, mode)
 }
 
 // TestPartialNetworks is a few seeds of networks that stay partial for minutes.
@@ -80,7 +68,7 @@ func TestPartialNetworks(t *testing.T) {
 	if testing.Short() {
 		seeds = 5
 	}
-	runSeeds(t, 1, seeds, NewPartialPlan)
+	runSeeds(t, 1, seeds, partialMode)
 }
 
 // TestGuardians lets the guardians of daemons that die speak, at all moments: while rings form, before the daemon comes back and
@@ -90,7 +78,7 @@ func TestGuardians(t *testing.T) {
 	if testing.Short() {
 		seeds = 10
 	}
-	runSeeds(t, 1, seeds, NewGuardedPlan)
+	runSeeds(t, 1, seeds, guardedMode)
 }
 
 // TestAdministered changes links, keys and the list of nodes at random moments, under all faults. Not all nodes hear of it.
@@ -99,7 +87,7 @@ func TestAdministered(t *testing.T) {
 	if testing.Short() {
 		seeds = 10
 	}
-	runSeeds(t, 1, seeds, NewAdministeredPlan)
+	runSeeds(t, 1, seeds, administeredMode)
 }
 
 // TestReplaced replaces running daemons at random moments, under all faults. Nobody may notice.
@@ -108,13 +96,13 @@ func TestReplaced(t *testing.T) {
 	if testing.Short() {
 		seeds = 10
 	}
-	runSeeds(t, 1, seeds, NewReplacedPlan)
+	runSeeds(t, 1, seeds, replacedMode)
 }
 
-func runSeeds(t *testing.T, first, seeds uint64, plan func(uint64) Plan) {
+func runSeeds(t *testing.T, first, seeds uint64, mode seedMode) {
 	t.Helper()
 	start := cpuTime(t)
-	sum := RunSeeds(first, seeds, plan, runtime.GOMAXPROCS(0), func(r *Result) {
+	sum := RunSeeds(first, seeds, mode.plan, runtime.GOMAXPROCS(0), func(r *Result) {
 		for i, v := range r.Violations {
 			if i == 3 {
 				t.Errorf("seed %d: %d more", r.Seed, len(r.Violations)-i)
@@ -130,7 +118,7 @@ func runSeeds(t *testing.T, first, seeds uint64, plan func(uint64) Plan) {
 	})
 	fmt.Print(sum.Table(cpuTime(t) - start))
 	for _, seed := range sum.Failed {
-		fmt.Printf("repeat with: make sim SEED=%d\n", seed)
+		fmt.Println("repeat with:", mode.replayCommand(seed))
 	}
 }
 
