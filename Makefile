@@ -30,6 +30,9 @@ API_VERSION ?= 3.2.0
 FUZZTIME    ?= 10s
 DURATION    ?= 10m
 LDFLAGS     ?=
+SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE
+# Each step is the arguments of one make.
+LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' bench test-vm
 
 # That file begins with targets of its own.
 .DEFAULT_GOAL := all
@@ -38,7 +41,7 @@ include libcorosync-go/shim/libs.mk
 export CGO_ENABLED ?= 0
 export SEEDS SEED FIRST LOG
 
-.PHONY: all build check test race fuzz sim sim-mutants chaos netns interop bench lint pkgconfig install demo package clean help
+.PHONY: all build check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos netns interop bench lint pkgconfig install demo package clean help
 
 all: build
 
@@ -60,8 +63,23 @@ test: ## go vet, then every test; names at the end what was skipped and why
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
-race: ## the tests of all packages but the cluster ones under the race detector (needs cgo)
-	CGO_ENABLED=1 $(GO) run ./tests/runtests -race $$($(GO) list ./... | grep -v -E '/tests/(netns|interop|capi|bench|corosync-lab)$$')
+test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, bench, test-vm
+	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
+	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
+
+test-slow: ## every test, including those that need COROSYNC_LONG_TESTS: measurements, Pacemaker, packages
+	-$(GO) mod download
+	COROSYNC_LONG_TESTS=1 $(GO) run ./tests/runtests -serial -timeout 4h
+
+test-vm: ## GFS2, OCFS2, sbd and the watchdog on Debian's kernel under QEMU
+	COROSYNC_VM_TESTS=1 $(GO) test -count=1 -timeout 0 -v ./tests/vm
+
+# The cluster tests run the daemon as a separate, uninstrumented process, and a simulated cluster has one goroutine.
+# So for tests/ a sample that covers the harnesses' own goroutines is enough.
+race: ## the race detector on the packages that use goroutines (needs gcc)
+	-$(GO) mod download
+	CGO_ENABLED=1 $(GO) run ./tests/runtests -race -concurrent $$($(GO) list ./... | grep -v /tests/)
+	CGO_ENABLED=1 SEEDS=10 $(GO) run ./tests/runtests -race -run '^TestSim$$|^TestThreeNodes$$/go' ./tests/sim ./tests/netns
 
 fuzz: ## each fuzz target for FUZZTIME (default 10s)
 	@$(GO) list ./... | while read p; do \
@@ -70,8 +88,11 @@ fuzz: ## each fuzz target for FUZZTIME (default 10s)
 	    $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p || exit 1; \
 	  done; done
 
-sim: ## simulated clusters: SEEDS=n of them from FIRST on, or with its log SEED=x or PLAN=file (LOG=debug: what the daemons log too; PARTIAL=1: networks that stay partial for minutes; GUARDIANS=1: daemons with guardians)
+sim: ## simulated clusters: SEEDS=n of them from FIRST on, or with its log SEED=x or PLAN=file (LOG=debug: what the daemons log too; PARTIAL=1: networks that stay partial for minutes; GUARDIANS=1: daemons with guardians; ADMIN=1: configuration changes; REPLACE=1: live upgrades)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -v -run 'TestSim$$' ./tests/sim
+
+sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
+	@for mode in '' $(SIM_MODES:%=%=1); do $(MAKE) sim $$mode SEEDS=$(or $(SEEDS),5000) || exit 1; done
 
 chaos: ## faults of all kinds on real rings of ours, the C daemon and both: DURATION=1h of them in all, SEED=x to repeat a ring
 	COROSYNC_CHAOS=$(DURATION) COROSYNC_CHAOS_SEED=$(SEED) $(GO) test -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns
@@ -89,10 +110,11 @@ bench: ## beside the C daemon in one run, ratios; then the Go benchmarks of the 
 	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./libcorosync-go/...
 	@if [ -d tests/bench ]; then echo "COROSYNC_BENCH=1 $(GO) test -count=1 -v ./tests/bench"; COROSYNC_BENCH=1 $(GO) test -count=1 -v -timeout 30m ./tests/bench; fi
 
-lint: ## gofmt, go vet, the rules of tests/arch
+lint: ## gofmt, go vet, the rules of tests/arch, golangci-lint on new files
 	@out=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$out" ]; then echo "not gofmt-ed:" $$out; exit 1; fi
 	$(GO) vet ./...
 	$(GO) test -count=1 ./tests/arch
+	GO=$(GO) .ci/lint-new-files
 
 pkgconfig: ## the files that tell compilers of programs where headers and libraries are
 	@mkdir -p $(BUILDDIR)
@@ -129,9 +151,9 @@ install: build pkgconfig install-libs ## into DESTDIR, honours PREFIX LIBDIR SYS
 	$(INSTALL) -d $(DESTDIR)$(MANDIR)/man3
 	$(INSTALL) -m 0644 $(BUILDDIR)/man3/*.3 $(DESTDIR)$(MANDIR)/man3/
 
-demo: build ## a cluster of three on this machine, shown in half a minute; root is not needed
+demo: build ## a cluster of three on this machine, shown in half a minute; root is not needed (DEMOFLAGS=-cluster: never fall back to one node)
 	$(GO) build -trimpath -o $(BUILDDIR)/demo ./tests/demo
-	$(BUILDDIR)/demo -bin $(BUILDDIR)
+	$(BUILDDIR)/demo -bin $(BUILDDIR) $(DEMOFLAGS)
 
 package: ## debs, rpms, and repositories of both for apt and dnf, in dist/ (ARCH="amd64 arm64": for both; GPG_KEY=name: signed)
 	packaging/packages all

@@ -27,6 +27,7 @@ func main() {
 	member := flag.Bool("member", false, "be a member of the group (used by the demo itself)")
 	bin := flag.String("bin", "build", "directory of the daemon and the tools")
 	single := flag.Bool("single", false, "one node without namespaces")
+	cluster := flag.Bool("cluster", false, "fail where namespaces are unavailable, instead of running one node")
 	flag.Parse()
 	if *member {
 		os.Exit(runMember(flag.Args()))
@@ -36,11 +37,19 @@ func main() {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+	if *single && *cluster {
+		fmt.Fprintln(os.Stderr, "demo: -single and -cluster exclude each other")
+		os.Exit(2)
+	}
 	if *single {
 		os.Exit(runSingle())
 	}
 	os.Exit(netns.Stage(func() int {
 		if ok, why := netns.Supported(); !ok {
+			if *cluster {
+				fmt.Fprintln(os.Stderr, "demo: cannot run a cluster:", why)
+				return 1
+			}
 			fmt.Printf("No namespaces here (%s): one node on the loopback interface instead of three.\n\n", why)
 			return runSingle()
 		}

@@ -4,8 +4,9 @@
 # networks. Nothing of it is started: corosync's package would otherwise run a
 # one-node cluster on this machine.
 #
-#   install-debian.sh          everything
+#   install-debian.sh          everything for `make test`
 #   install-debian.sh minimal  without Pacemaker and qdevice
+#   install-debian.sh long     also what `make test-long` needs: RPM tools, a cross compiler, QEMU
 set -eu
 
 if [ "$(id -u)" != 0 ]; then
@@ -17,7 +18,7 @@ packages=(
     gcc libc6-dev make valgrind iproute2 nftables util-linux procps mandoc groff man-db
     corosync libcpg-dev libcmap-dev libcfg-dev libquorum-dev libvotequorum-dev
     libsam-dev libcorosync-common-dev libqb-dev libqb-tools dbus-daemon dbus-bin
-    prometheus
+    prometheus git libnss-systemd libnss-myhostname qemu-user
 )
 if [ "${1:-}" != minimal ]; then
     packages+=(
@@ -27,6 +28,9 @@ if [ "${1:-}" != minimal ]; then
         mmdebstrap debhelper dpkg-dev apt-utils
         clang libclang-rt-dev
     )
+fi
+if [ "${1:-}" = long ]; then
+    packages+=(rpm createrepo-c gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-x86 qemu-utils e2fsprogs)
 fi
 
 missing=()

@@ -1,7 +1,7 @@
 // Command runtests runs the tests of the whole module and says at the end what
 // was skipped and why.
 //
-//	runtests [-race] [-short] [-run RE] [package...]
+//	runtests [-race] [-concurrent] [-serial] [-short] [-run RE] [package...]
 //
 // Packages whose tests build clusters run after the others and one at a time:
 // their timeouts are those of a real ring, and two cores are soon busy. Within
@@ -48,6 +48,8 @@ type result struct {
 
 func main() {
 	race := flag.Bool("race", false, "with the race detector")
+	concurrent := flag.Bool("concurrent", false, "only the packages that use goroutines")
+	serial := flag.Bool("serial", false, "run one cluster package at a time, for tests that measure")
 	short := flag.Bool("short", false, "tell the tests to be short")
 	run := flag.String("run", "", "only tests that match")
 	timeout := flag.String("timeout", "35m", "bound for one package")
@@ -55,6 +57,13 @@ func main() {
 	pkgs := flag.Args()
 	if len(pkgs) == 0 {
 		pkgs = []string{"./..."}
+	}
+	if *concurrent {
+		var err error
+		if pkgs, err = concurrentPackages(pkgs); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(2)
+		}
 	}
 	out, err := exec.Command("go", append([]string{"list"}, pkgs...)...).Output()
 	if err != nil {
@@ -86,7 +95,11 @@ func main() {
 		code = max(code, r.run(append(slices.Clone(args), many...)))
 	}
 	if len(single) > 0 {
-		code = max(code, r.run(append(append(slices.Clone(args), "-p", "2", "-count", "1", "-parallel", "8"), single...)))
+		jobs := "2"
+		if *serial {
+			jobs = "1"
+		}
+		code = max(code, r.run(append(append(slices.Clone(args), "-p", jobs, "-count", "1", "-parallel", "8"), single...)))
 	}
 	r.print()
 	os.Exit(code)
