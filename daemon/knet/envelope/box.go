@@ -232,7 +232,8 @@ func unpad(p []byte) (int, error) {
 	return n, nil
 }
 
-// Wipe overwrites all that was derived from the key. The Box cannot be used afterwards. The caller
+// Wipe overwrites all that was derived from the key, except the key schedule of the standard library's
+// AES, which CPUs without AES-NI use. The Box cannot be used afterwards. The caller
 // overwrites its own copy of the key.
 func (b *Box) Wipe() {
 	b.mac.wipe()

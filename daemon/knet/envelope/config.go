@@ -43,6 +43,7 @@ var hashes = map[string]func() hash.Hash{
 }
 
 // New makes the Box of a configuration. Clear traffic has no Box: without cipher and hash New fails.
+// It also fails if the cipher or the hash does not pass a known-answer test on this CPU.
 func New(c Config) (*Box, error) {
 	keySize, ok := keySizes[c.Cipher]
 	if !ok {
@@ -58,6 +59,13 @@ func New(c Config) (*Box, error) {
 		return nil, fmt.Errorf("%w: neither cipher nor hash is set", ErrConfig)
 	case len(c.Key) < MinKey || len(c.Key) > MaxKey:
 		return nil, fmt.Errorf("%w: the key has %d bytes, allowed are %d to %d", ErrConfig, len(c.Key), MinKey, MaxKey)
+	}
+	err := checkMAC(c.Hash, newHash)
+	if err == nil && keySize > 0 {
+		err = checkCBC(newCBC, keySize)
+	}
+	if err != nil {
+		return nil, err
 	}
 	b := &Box{mac: newMAC(c.Hash, newHash, c.Key)}
 	b.hashSize = newHash().Size()

@@ -3,20 +3,18 @@ package envelope
 import (
 	"crypto/aes"
 	"crypto/cipher"
+	"crypto/subtle"
 	"encoding"
 	"hash"
-	"reflect"
 )
 
-// stdCBC is AES-CBC of the standard library.
+// stdCBC is AES-CBC of the standard library. A cipher.BlockMode has no documented way to change its IV,
+// and a new one per packet would allocate. So each direction is one endless CBC stream, which is
+// steered to the salt of each packet.
 type stdCBC struct {
-	enc, dec settableIV
-}
-
-// settableIV spares a new cipher for each packet.
-type settableIV interface {
-	cipher.BlockMode
-	SetIV([]byte)
+	enc, dec cipher.BlockMode
+	chain    [blockSize]byte // the last ciphertext block of enc
+	discard  [blockSize]byte
 }
 
 func newStdCBC(key []byte) *stdCBC {
@@ -24,30 +22,28 @@ func newStdCBC(key []byte) *stdCBC {
 	if err != nil {
 		panic(err) // the size of the key comes from a table
 	}
-	defer zero(block)
 	var iv [blockSize]byte
-	return &stdCBC{
-		enc: cipher.NewCBCEncrypter(block, iv[:]).(settableIV),
-		dec: cipher.NewCBCDecrypter(block, iv[:]).(settableIV),
-	}
+	return &stdCBC{enc: cipher.NewCBCEncrypter(block, iv[:]), dec: cipher.NewCBCDecrypter(block, iv[:])}
 }
 
 func (c *stdCBC) encrypt(frames [][]byte) {
 	for _, f := range frames {
-		c.enc.SetIV(f[:saltSize])
+		// enc adds chain to the first block. Cancel that, and add the salt instead.
+		first := f[saltSize:][:blockSize]
+		subtle.XORBytes(first, first, c.chain[:])
+		subtle.XORBytes(first, first, f[:saltSize])
 		c.enc.CryptBlocks(f[saltSize:], f[saltSize:])
+		copy(c.chain[:], f[len(f)-blockSize:])
 	}
 }
 
 func (c *stdCBC) decrypt(dst, frame []byte) {
-	c.dec.SetIV(frame[:saltSize])
+	c.dec.CryptBlocks(c.discard[:], frame[:saltSize])
 	c.dec.CryptBlocks(dst, frame[saltSize:])
 }
 
-func (c *stdCBC) wipe() {
-	zero(c.enc)
-	zero(c.dec)
-}
+// wipe leaves the key schedule to the garbage collector: the standard library cannot erase it.
+func (c *stdCBC) wipe() { *c = stdCBC{} }
 
 // stdMAC is HMAC over a hash of the standard library. It keeps the two states after the blocks that
 // depend on the key only. crypto/hmac does the same, but its copies cannot be wiped.
@@ -65,7 +61,7 @@ func hmacKey(newHash func() hash.Hash, key []byte) []byte {
 	block := make([]byte, size)
 	if len(key) > size {
 		h := newHash()
-		defer zero(h)
+		defer scrub(h)
 		h.Write(key)
 		h.Sum(block[:0])
 	} else {
@@ -80,7 +76,7 @@ func newStdMAC(newHash func() hash.Hash, key []byte) *stdMAC {
 	m := &stdMAC{h: newHash()}
 	absorb := func(pad byte) []byte {
 		h := newHash()
-		defer zero(h)
+		defer scrub(h)
 		for i := range block {
 			block[i] ^= pad
 		}
@@ -119,8 +115,12 @@ func (m *stdMAC) resume(state []byte) {
 func (m *stdMAC) wipe() {
 	clear(m.inner)
 	clear(m.outer)
-	zero(m.h)
+	scrub(m.h)
 }
 
-// zero overwrites what p points to. The standard library has no call that wipes a cipher or a hash.
-func zero(p any) { reflect.ValueOf(p).Elem().SetZero() }
+// scrub overwrites the state of a hash and the partial block that it buffers.
+func scrub(h hash.Hash) {
+	h.Reset()
+	h.Write(make([]byte, h.BlockSize()-1))
+	h.Write([]byte{0})
+}

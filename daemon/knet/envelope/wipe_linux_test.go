@@ -16,6 +16,9 @@ func TestWipe(t *testing.T) {
 	for number, c := range [][2]string{{"none", "sha512"}, {"aes128", "md5"}, {"aes192", "sha1"}, {"aes256", "sha256"}, {"aes256", "sha384"}} {
 		cipher, hash := c[0], c[1]
 		t.Run(cipher+"-"+hash, func(t *testing.T) {
+			if _, std := newCBC(make([]byte, 16)).(*stdCBC); std && cipher != "none" {
+				t.Skip("skip: this CPU uses the AES of the standard library, which cannot erase a key")
+			}
 			key := make([]byte, MinKey)
 			for i := range key {
 				key[i] = byte(i*i) ^ 0xa7 ^ byte(number)
