@@ -77,6 +77,14 @@ var changes = []change{
 		{"runtime/proc.go", `\tlock\(&sched\.lock\)\n\tmput\(gp\.m\)\n`, takeOver + "\tmput(gp.m)\n", 1},
 	}},
 
+	// The host program chooses the priorities of its threads. sched_yield never gives the CPU to a lower one, so a real-time caller
+	// would spin forever on a thread that it has preempted.
+	{"a thread that waits for another one sleeps instead of yielding", "TestMixedPrioritiesOnOneCPU", []edit{
+		{file: "runtime/proc.go", from: `\bosyield\(\)`, to: "usleep(20)"},
+		{file: "runtime/proc.go", from: `\bosyield_no_g\(\)`, to: "usleep_no_g(20)"},
+		{file: "runtime/preempt.go", from: `\bosyield\(\)`, to: "usleep(20)"},
+	}},
+
 	// Programs that lock their memory pay for all that is mapped, and account for all that is reserved. A heap of a
 	// few megabytes does not need arenas of 64, nor tables for 2^48 bytes.
 	{"arenas of the heap have 4 MB", "TestHazards/resources_l", []edit{
