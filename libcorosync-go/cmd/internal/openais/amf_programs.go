@@ -15,15 +15,12 @@ import (
 )
 
 // launcher starts programs. The kernel ends them when the thread that has started them ends. So all start in one that never does.
-// They have its priority, and that of this process may be real-time.
 type launcher chan func()
 
 func newLauncher() launcher {
 	l := make(launcher)
 	go func() {
 		runtime.LockOSThread()
-		_ = unix.SchedSetAttr(0, &unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: unix.SCHED_NORMAL}, 0)
-		_ = unix.Setpriority(unix.PRIO_PROCESS, 0, 0)
 		for f := range l {
 			f()
 		}
@@ -32,12 +29,12 @@ func newLauncher() launcher {
 }
 
 func command(c *amf.Component, words []string) *exec.Cmd {
-	return &exec.Cmd{
+	return atNormalPriority(&exec.Cmd{
 		Path: words[0], Args: words, Dir: "/", Stdout: os.Stdout, Stderr: os.Stderr,
 		Env: append([]string{"PATH=" + os.Getenv("PATH"), "SA_AMF_COMPONENT_NAME=" + c.Name}, c.Env...),
 		// What a command starts is in its group.
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
-	}
+	})
 }
 
 // start starts the program of a component, or a script that does, and returns its number.
