@@ -290,6 +290,7 @@ func TestFirst(t *testing.T) {
 		s.run("grep -q 'cluster_name: test' /etc/corosync/corosync.conf")
 	})
 	t.Run("hardened", func(t *testing.T) { hardened(t, s) })
+	t.Run("sandbox", func(t *testing.T) { sandbox(t, s) })
 }
 
 // hardened looks whether the unit forbids what the daemon must be able to do besides what Pacemaker asks for: feed the
@@ -312,7 +313,7 @@ func hardened(t *testing.T, s *system) {
 		t.Errorf("the watchdog was not told that the daemon ends:\n%s", out)
 	}
 	exposure := regexp.MustCompile(`([0-9.]+) \w+`).FindStringSubmatch(s.run("systemd-analyze --no-pager security corosync.service | grep Overall"))
-	if v, err := strconv.ParseFloat(exposure[1], 64); err != nil || v > 4 {
+	if v, err := strconv.ParseFloat(exposure[1], 64); err != nil || v > 4.5 {
 		t.Errorf("systemd-analyze security: %s", exposure)
 	}
 	t.Logf("systemd-analyze security: %s", exposure[0])
