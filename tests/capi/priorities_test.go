@@ -5,18 +5,13 @@ package capi
 import (
 	"strings"
 	"testing"
-
-	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // sbd and dlm_controld call the libraries at real-time priority, while the thread of the Go runtime
 // has normal priority. The caller must never spin on a thread that it has preempted.
 func TestMixedPrioritiesOnOneCPU(t *testing.T) {
-	if ok, why := netns.Supported(); !ok {
-		t.Skip("skip: " + why)
-	}
 	dir := needLibraries(t)
-	out, err := host(t, dir, "unshare", "--net", compile(t, dir, "onecpu"))
+	out, err := host(t, dir, compile(t, dir, "onecpu"))
 	if err == nil && strings.HasPrefix(out, "skip: ") {
 		t.Skip(out)
 	}

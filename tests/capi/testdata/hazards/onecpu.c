@@ -1,16 +1,18 @@
 /* A real-time thread and a normal one use the libraries on one CPU. The kernel kills the program if the former spins. */
 #include "common.h"
 
-#define RUN_NS 2000000000ull
+#define RUN_NS 4000000000ull
 
 static uint64_t end;
 
-/* Without a daemon this enters the Go core, allocates there, and returns at once. */
+/* The Go core copies the name of the protocol and refuses it. A long name causes frequent garbage collections. */
+static char protocol[100000];
+
 static void call(void)
 {
 	cmap_handle_t h;
 
-	IS(cmap_initialize(&h), CS_ERR_LIBRARY);
+	CHECK(cmap_initialize(&h) != CS_OK);
 }
 
 static void *busy(void *unused)
@@ -27,6 +29,8 @@ int main(void)
 	pthread_t thread;
 	cpu_set_t cpu;
 
+	memset(protocol, 'x', sizeof(protocol) - 1);
+	CHECK(setenv("COROSYNC_IPC", protocol, 1) == 0);
 	CPU_ZERO(&cpu);
 	CPU_SET(sched_getcpu(), &cpu);
 	CHECK(sched_setaffinity(0, sizeof(cpu), &cpu) == 0);
