@@ -171,6 +171,9 @@ func TestPinnedToOneCPU(t *testing.T) {
 		if t.Logf("%s: %d garbage collections", n.Name, count); count == 0 {
 			t.Errorf("%s: the load caused no garbage collection", n.Name)
 		}
+		if regexp.MustCompile(`, ([2-9]|\d\d+) P\n`).MatchString(n.Proc().Output()) {
+			t.Errorf("%s: GOMAXPROCS exceeds the number of CPUs", n.Name)
+		}
 		recorders[i].Pauses(1, false)
 	}
 }

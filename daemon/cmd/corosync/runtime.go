@@ -11,16 +11,16 @@ const (
 	// are rare even at this setting.
 	gcPercent = 25
 
-	// maxProcs is the same on every host. A goroutine that blocks in a system call keeps its slot
-	// for up to 20 ms, so one CPU needs spare slots too. On a large host, the limit keeps the
-	// garbage collector from occupying every CPU at real-time priority.
+	// maxProcs keeps the garbage collector from occupying every CPU of a large host at real-time
+	// priority. It only ever lowers GOMAXPROCS: with more running threads than CPUs, one that
+	// busy-waits for another does so for a whole SCHED_RR time slice of 100 ms.
 	maxProcs = 4
 )
 
 // tuneRuntime applies the daemon's defaults for GOGC and GOMAXPROCS, unless the environment sets
 // them. It returns the GOGC value in effect.
 func tuneRuntime() int {
-	if os.Getenv("GOMAXPROCS") == "" {
+	if os.Getenv("GOMAXPROCS") == "" && runtime.GOMAXPROCS(0) > maxProcs {
 		runtime.GOMAXPROCS(maxProcs)
 	}
 	fromEnvironment := debug.SetGCPercent(gcPercent)
