@@ -155,13 +155,23 @@ func (n *Node) listen() *ear {
 		if e.conn, err = net.ListenPacket("udp4", n.IP(0)+":5405"); err != nil {
 			return err
 		}
-		// All messages of the ring come here too. With the usual buffer, a test that has to wait for a processor misses some.
+		// All messages of the ring come here too, and would overflow the buffer that an ordinary user can get. The filter
+		// keeps only JOINs: the type is byte 3 after the UDP header.
+		joins := []unix.SockFilter{
+			{Code: unix.BPF_LD | unix.BPF_B | unix.BPF_ABS, K: 8 + 3},
+			{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: uint32(wire.TypeJoin), Jf: 1},
+			{Code: unix.BPF_RET | unix.BPF_K, K: 1 << 16},
+			{Code: unix.BPF_RET | unix.BPF_K, K: 0},
+		}
+		if err := e.conn.(*net.UDPConn).SetReadBuffer(4 << 20); err != nil {
+			return err
+		}
 		raw, err := e.conn.(*net.UDPConn).SyscallConn()
 		if err != nil {
 			return err
 		}
 		return errors.Join(raw.Control(func(fd uintptr) {
-			err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 64<<20)
+			err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: uint16(len(joins)), Filter: &joins[0]})
 		}), err)
 	})
 	if err != nil {
