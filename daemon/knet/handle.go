@@ -219,7 +219,7 @@ func (h *Handle) tick() {
 	now := h.env.Turns.Now()
 	next := clock.Never
 	for _, lo := range h.locals {
-		if lo != nil && lo.socket == nil && lo.state.Up {
+		if lo != nil && lo.socket == nil && lo.state.Usable() {
 			lo.open()
 			next = min(next, lo.retry)
 		}

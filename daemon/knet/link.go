@@ -29,6 +29,19 @@ type link struct {
 	spare  time.Duration
 	narrow bool // it has been told that the path carries less than the interface
 	stats  LinkStats
+	// egressMTU is the limit that the kernel last reported for the interface towards the host, or 0. That interface need not
+	// be the one with the local address.
+	egressMTU int
+}
+
+// hasAlternative reports whether another link to the same host is up.
+func (l *link) hasAlternative() bool {
+	for _, other := range l.host.links {
+		if other != nil && other != l && other.live.Up() {
+			return true
+		}
+	}
+	return false
 }
 
 // applyLink makes a link to a host what the settings say.
@@ -103,10 +116,13 @@ func (h *Handle) check(l *link, now clock.Instant) {
 		l.stats.TxPMTUBytes += n
 	}
 	h.resized(l)
-	if narrow, top := l.mtu.Narrow(); !narrow {
+	if narrow, top := l.mtu.Narrow(); !narrow || l.mtu.Size() == l.egressMTU {
 		l.narrow = l.narrow && l.mtu.Searching()
 	} else if !l.narrow {
 		l.narrow = true
+		if l.egressMTU > l.mtu.Size() {
+			top = min(top, l.egressMTU)
+		}
 		h.log.Warningf("pmtud: possible MTU misconfiguration detected. kernel is reporting MTU: %d bytes for host %d link %d "+
 			"but the other node is not acknowledging packets of this size. Messages go in fragments of %d bytes.",
 			top, l.host.ID, l.local.id, l.mtu.Payload())

@@ -37,7 +37,7 @@ type local struct {
 // applyLocal makes a link what the settings say.
 func (h *Handle) applyLocal(id uint8) {
 	set, lo := h.set.Links[id], h.locals[id]
-	if lo != nil && (!set.Configured || set.Bind != lo.set.Bind || set.Port != lo.set.Port || h.set.TOS != lo.tos) {
+	if lo != nil && (!set.Configured || set.Bind != lo.set.Bind || set.Exact != lo.set.Exact || set.Port != lo.set.Port || h.set.TOS != lo.tos) {
 		lo.close()
 		for _, n := range h.hosts {
 			if l := n.links[id]; l != nil {
@@ -60,12 +60,41 @@ func (h *Handle) applyLocal(id uint8) {
 	if err != nil {
 		// Without news of the interface, pings alone tell what works.
 		h.log.Warningf("link: link: %d the interface of %v cannot be watched: %v", id, set.Bind, err)
-		lo.state = net.State{Up: true, Addr: set.Bind}
+		lo.state = net.State{Up: true, Addr: set.Bind.WithZone("")}
 		return
 	}
-	lo.monitor, lo.state = m, state
-	if !state.Up {
-		h.log.Warningf("link: link: %d has no interface with the address %v yet", id, set.Bind)
+	lo.monitor, lo.state = m, lo.restrict(state)
+	lo.logState()
+}
+
+// restrict rejects a substitute for the configured address. Peers would drop its packets, and it may be a floating IP.
+func (lo *local) restrict(s net.State) net.State {
+	if lo.set.Exact {
+		return s.Only(lo.set.Bind)
+	}
+	return s
+}
+
+// logState reports an address that is not available as configured.
+func (lo *local) logState() {
+	switch log := lo.handle.log; {
+	case lo.state.Routed:
+		log.Noticef("link: link: %d no active interface has the address %v; using it through other interfaces", lo.id, lo.set.Bind)
+	case !lo.state.Up:
+		log.Warningf("link: link: %d no active interface has the address %v; waiting for it", lo.id, lo.set.Bind)
+	}
+}
+
+// warnIfShared reports link-local links that use one interface.
+func (lo *local) warnIfShared() {
+	for _, other := range lo.handle.locals {
+		if other == nil || other == lo || other.socket == nil || other.state.Index != lo.state.Index {
+			continue
+		}
+		if net.Scoped(lo.state.Addr) && net.Scoped(other.state.Addr) {
+			lo.handle.log.Warningf("link: links %d (%v) and %d (%v) share one interface and are not redundant; "+
+				"select the interfaces with zones, as in fe80::1%%eth0", other.id, other.set.Bind, lo.id, lo.set.Bind)
+		}
 	}
 }
 
@@ -91,6 +120,7 @@ func (lo *local) open() {
 		return
 	}
 	lo.socket, lo.retry, lo.refused = s, 0, false
+	lo.warnIfShared()
 }
 
 // class is the traffic class of all packets.
@@ -125,14 +155,20 @@ func (lo *local) changed(s net.State) {
 		return
 	}
 	old := lo.state
+	s = lo.restrict(s)
 	lo.state = s
-	if !s.Up || s.Addr != old.Addr || s.Index != old.Index {
+	if s.Up != old.Up || s.Routed != old.Routed {
+		lo.logState()
+	}
+	// Only a link-local socket is tied to an interface.
+	if !s.Usable() || s.Addr != old.Addr || net.Scoped(s.Addr) && s.Index != old.Index {
 		lo.shut()
 		lo.retry = 0
 	}
 	for _, n := range h.hosts {
 		if l := n.links[lo.id]; l != nil {
-			if lo.socket == nil {
+			// The path has probably gone with the interface. Fail over now; pings restore the link if it still works.
+			if lo.socket == nil || old.Up && !s.Up && l.hasAlternative() {
 				h.down(l, "the interface of "+lo.set.Bind.String()+" is down")
 			}
 			l.configure()
@@ -150,10 +186,16 @@ func (lo *local) fault(f net.Fault) {
 		if l == nil || l.addr.Addr() != f.To.Addr().Unmap() {
 			continue
 		}
-		if !f.Remote {
-			l.stats.TxDataErrors++
-		}
 		errno, _ := f.Err.(unix.Errno)
+		if !f.Remote {
+			if errno == unix.EMSGSIZE {
+				l.egressMTU = f.MTU
+			}
+			// If the size in use fits, the refused packet was an MTU probe.
+			if errno != unix.EMSGSIZE || f.MTU < l.mtu.Size() {
+				l.stats.TxDataErrors++
+			}
+		}
 		switch errno {
 		case unix.EMSGSIZE:
 			l.mtu.Refused(f.MTU)

@@ -50,6 +50,8 @@ type Link struct {
 	Configured bool
 	// Bind is the local address.
 	Bind netip.Addr
+	// Exact forbids binding another address of the subnet while the host lacks Bind.
+	Exact bool
 	// Port is the UDP port of all nodes.
 	Port uint16
 	// Priority, highest first, orders the links in [Passive].

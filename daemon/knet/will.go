@@ -77,7 +77,7 @@ func (h *Handle) sealWill(list [][]byte, box *envelope.Box) [][]byte {
 func (h *Handle) ways() []net.Way {
 	var list []net.Way
 	for _, lo := range h.locals {
-		if lo == nil || !lo.state.Up {
+		if lo == nil || !lo.state.Usable() {
 			continue
 		}
 		for _, n := range h.hosts {

@@ -20,7 +20,8 @@ type Network interface {
 	// Listen opens a UDP socket that is bound to an address.
 	Listen(addr netip.AddrPort, o Options) (Socket, error)
 	// Watch returns the state of a local address, and reports each change of it until the monitor is
-	// closed. A bind that is the address of a network stands for the first local address in it.
+	// closed. A bind that is the address of a network stands for the first local address in it; see [State.Only].
+	// The zone of an IPv6 link-local address selects the interface.
 	Watch(bind netip.Addr, report func(State)) (Monitor, State, error)
 }
 
@@ -30,9 +31,27 @@ type State struct {
 	Up bool
 	// Addr is the address to bind. It is invalid if the machine has none that fits.
 	Addr netip.Addr
-	// Index and MTU are those of its interface.
+	// Index and MTU are those of its interface. MTU is 0 if traffic leaves through other interfaces.
 	Index, MTU int
+	// Routed is set if Up is not, but the address can still carry unicast traffic through other interfaces: it comes from
+	// a local route, or is an IPv4 address of an interface that is down.
+	Routed bool
 }
+
+// Usable reports whether the address can send and receive unicast traffic.
+func (s State) Usable() bool { return s.Up || s.Routed }
+
+// Only returns s if it describes addr itself. If it describes another address of the subnet, Only returns the state of a
+// missing address.
+func (s State) Only(addr netip.Addr) State {
+	if s.Addr != addr.Unmap().WithZone("") {
+		return State{}
+	}
+	return s
+}
+
+// Scoped reports whether addr is an IPv6 link-local address, which is valid on one interface only.
+func Scoped(addr netip.Addr) bool { return addr.Unmap().Is6() && addr.IsLinkLocalUnicast() }
 
 // Monitor is a watched address.
 type Monitor interface {

@@ -34,7 +34,7 @@ func settings(c *config.Config) transport.Settings {
 			bind = l.Local // a reload knows the address from the nodelist only
 		}
 		s.Links[i] = transport.LinkSettings{
-			Configured: l.Configured, Bind: bind, Port: l.Port,
+			Configured: l.Configured, Bind: bind, Exact: l.Local.IsValid(), Port: l.Port,
 			Group: l.Mcast, Broadcast: t.Broadcast, TTL: l.TTL,
 			Carrier: l.KnetTransport, Priority: l.Priority, PingInterval: l.PingInterval(), PingTimeout: l.PingTimeout(),
 			PongCount: int(l.PongCount), PingPrecision: int(l.PingPrecision),

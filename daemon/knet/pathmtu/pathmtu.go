@@ -86,14 +86,16 @@ func (s *Search) headers() int {
 	return headersIPv4
 }
 
-// Payload returns the largest fragment, in bytes.
-func (s *Search) Payload() int {
-	size := s.good
+// Size returns the size in use.
+func (s *Search) Size() int {
 	if s.set.Fixed > 0 {
-		size = s.set.Fixed
+		return s.set.Fixed
 	}
-	return max(s.set.Envelope.Payload(size-s.headers()), least)
+	return s.good
 }
+
+// Payload returns the largest fragment, in bytes.
+func (s *Search) Payload() int { return max(s.set.Envelope.Payload(s.Size()-s.headers()), least) }
 
 // Restart looks for the size anew, at once. The present one holds until then.
 func (s *Search) Restart() { s.search, s.asked, s.next, s.pause = false, 0, 0, again }

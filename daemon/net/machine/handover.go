@@ -1,7 +1,9 @@
 package machine
 
 import (
+	"fmt"
 	"net/netip"
+	"slices"
 
 	"golang.org/x/sys/unix"
 
@@ -14,7 +16,11 @@ import (
 func (n *Network) Hand(s *handover.State) {
 	var addrs []string
 	for _, k := range n.sockets {
-		addrs = append(addrs, k.addr.String())
+		key := k.addr.String()
+		if slices.Contains(addrs, key) {
+			key = scopedKey(k.addr, k.opts.Scope)
+		}
+		addrs = append(addrs, key)
 	}
 	s.Value("sockets", &addrs)
 	if !s.Saving() {
@@ -41,9 +47,25 @@ func (n *Network) Forget() {
 
 // open returns the received socket of an address, or a new one.
 func (n *Network) open(addr netip.AddrPort, o *net.Options) (int, error) {
-	if fd, ok := n.inherited[addr.String()]; ok {
-		delete(n.inherited, addr.String())
-		return fd, nil
+	for _, key := range []string{scopedKey(addr, o.Scope), addr.String()} {
+		if fd, ok := n.inherited[key]; ok && inScope(fd, o.Scope) {
+			delete(n.inherited, key)
+			if o.Multicast != nil {
+				// The previous daemon may have chosen another interface. If not, the join fails and the membership stays.
+				_ = setMulticast(fd, o.Multicast, int(o.Scope))
+			}
+			return fd, nil
+		}
 	}
 	return open(addr, o)
+}
+
+// scopedKey distinguishes sockets that have the same link-local address and port on different interfaces.
+func scopedKey(addr netip.AddrPort, scope uint32) string { return fmt.Sprintf("%v%%%d", addr, scope) }
+
+// inScope reports whether a socket is bound to the given interface or to none.
+func inScope(fd int, scope uint32) bool {
+	sa, err := unix.Getsockname(fd)
+	v6, ok := sa.(*unix.SockaddrInet6)
+	return err == nil && (!ok || v6.ZoneId == 0 || v6.ZoneId == scope)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/net"
 )
@@ -29,7 +30,8 @@ type Monitor struct {
 // Watch looks at the address once, and then reports every change. The sockets to the kernel are opened
 // in the network namespace of the calling thread.
 func (n *Network) Watch(bind netip.Addr, report func(net.State)) (net.Monitor, net.State, error) {
-	h, err := netlink.NewHandle()
+	// Without an argument, NewHandle also opens families that need optional kernel modules.
+	h, err := netlink.NewHandle(unix.NETLINK_ROUTE)
 	if err != nil {
 		return nil, net.State{}, fmt.Errorf("open a netlink socket: %w", err)
 	}
@@ -51,7 +53,7 @@ func (n *Network) Watch(bind netip.Addr, report func(net.State)) (net.Monitor, n
 		ended:  make(chan struct{}),
 	}
 	sub := m.subscribe()
-	if m.last, err = look(h, bind); err != nil {
+	if m.last, err = look(h, bind); failed(err) {
 		sub.close()
 		h.Close()
 		return nil, net.State{}, err
@@ -151,9 +153,10 @@ func (m *Monitor) run(sub *subscription) {
 		// subscribes again, so there is no tight loop.
 		if !lost && (sub.links == nil || sub.addrs == nil) {
 			sub.close()
-			sub = m.subscribe()
+			sub, again = m.subscribe(), true
 		}
-		if again || !m.last.Up || sub.links == nil || sub.addrs == nil {
+		// A missing address may arrive as a local route. Polling for it is cheaper than receiving every route change.
+		if again || !m.last.Only(m.bind).Usable() || sub.links == nil || sub.addrs == nil {
 			timer.Reset(retryInterval)
 		}
 	}

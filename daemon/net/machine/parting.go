@@ -25,7 +25,7 @@ func Transmit(datagrams [][]byte, ways []net.Way) error {
 	for i := range ways {
 		w := &ways[i]
 		s := source{from: w.From, scope: w.Scope, class: w.TOS}
-		o := net.Options{Priority: net.Interactive, TOS: w.TOS, Scope: w.Scope}
+		o := net.Options{Priority: net.Interactive, TOS: w.TOS, Scope: w.Scope, FreeBind: true}
 		if to := w.To.Addr().Unmap(); to.IsMulticast() || to == broadcast {
 			s.group, s.ttl = to, w.TTL
 			o.Multicast = &net.Multicast{Group: to, Local: w.From, TTL: int(w.TTL)}

@@ -14,13 +14,14 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestChoose(t *testing.T) {
 	addrs := []addrInfo{
-		{netip.MustParsePrefix("127.0.0.1/8"), 1},
-		{netip.MustParsePrefix("10.1.2.3/24"), 2},
-		{netip.MustParsePrefix("10.1.2.4/24"), 3},
-		{netip.MustParsePrefix("192.168.7.9/16"), 4},
-		{netip.MustParsePrefix("fe80::1/64"), 2},
+		{netip.MustParsePrefix("127.0.0.1/8"), 1, false},
+		{netip.MustParsePrefix("10.1.2.3/24"), 2, false},
+		{netip.MustParsePrefix("10.1.2.4/24"), 3, false},
+		{netip.MustParsePrefix("192.168.7.9/16"), 4, false},
+		{netip.MustParsePrefix("fe80::1/64"), 2, false},
 	}
-	links := map[int]linkInfo{1: {true, 65536}, 2: {true, 1500}, 3: {false, 1400}, 4: {true, 9000}}
+	links := map[int]linkInfo{1: {up: true, mtu: 65536}, 2: {up: true, mtu: 1500, names: []string{"eth0"}}, 3: {up: false, mtu: 1400}, 4: {up: true, mtu: 9000}}
+	host := snapshot{addrs, links, func(netip.Addr) bool { return false }}
 	for _, c := range []struct {
 		bind string
 		want net.State
@@ -34,7 +35,7 @@ func TestChoose(t *testing.T) {
 		{"172.16.0.1", net.State{}},
 		{"::1", net.State{}},
 	} {
-		if got := choose(netip.MustParseAddr(c.bind), addrs, links); got != c.want {
+		if got := host.choose(netip.MustParseAddr(c.bind)); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", c.bind, got, c.want)
 		}
 	}

@@ -40,6 +40,8 @@ type LinkSettings struct {
 	Configured bool
 	// Bind is the local address, or that of its network (bindnetaddr).
 	Bind netip.Addr
+	// Exact forbids binding another address of the subnet while the host lacks Bind.
+	Exact bool
 	// Port is the UDP port of all members; 0 means 5405 and the number of the link.
 	Port uint16
 

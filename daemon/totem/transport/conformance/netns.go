@@ -32,7 +32,7 @@ func NewNet(t *testing.T, n int, first netip.Prefix) *Net {
 		t.Skipf("network namespaces: %v", err)
 	}
 	t.Cleanup(func() { hub.Close() })
-	hl, err := netlink.NewHandleAt(hub)
+	hl, err := netlink.NewHandleAt(hub, unix.NETLINK_ROUTE)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func NewNet(t *testing.T, n int, first netip.Prefix) *Net {
 		ns, err := newNamespace()
 		must(t, err)
 		t.Cleanup(func() { ns.Close() })
-		nl, err := netlink.NewHandleAt(ns)
+		nl, err := netlink.NewHandleAt(ns, unix.NETLINK_ROUTE)
 		must(t, err)
 		t.Cleanup(nl.Close)
 		name := fmt.Sprintf("v%d", i)

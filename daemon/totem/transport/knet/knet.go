@@ -121,7 +121,7 @@ func settings(s *transport.Settings) (knet.Settings, error) {
 			port = uint16(defaultPort + i)
 		}
 		k.Links[i] = knet.Link{
-			Configured: true, Bind: l.Bind, Port: port, Priority: max(l.Priority, 1),
+			Configured: true, Bind: l.Bind, Exact: l.Exact, Port: port, Priority: max(l.Priority, 1),
 			Timers: liveness.Timers{Interval: l.PingInterval, Timeout: l.PingTimeout, PongCount: l.PongCount, Precision: l.PingPrecision},
 		}
 	}

@@ -27,6 +27,8 @@ type Parts struct {
 	Accept func(from netip.Addr) bool
 	// Ways are those of a multicast.
 	Ways func() []net.Way
+	// Unicast is set if the transport follows the routing table and needs no particular interface.
+	Unicast bool
 }
 
 // Peer is a member except this node.
@@ -72,6 +74,9 @@ func (b *Base) Init(env transport.Env, p Parts) {
 func (b *Base) Apply(s *transport.Settings) error {
 	if !s.Links[0].Bind.IsValid() {
 		return errors.New("link 0 has no local address")
+	}
+	if bind := s.Links[0].Bind; b.monitor != nil && net.Scoped(bind) && bind.Zone() != b.binding.addr.Zone() {
+		b.Log.Warningf("The changed zone of %v takes effect at the next start or live upgrade.", bind)
 	}
 	b.Settings = *s
 	b.Settings.Members = slices.Clone(s.Members)
@@ -132,6 +137,7 @@ func (b *Base) Start(h transport.Handler) error {
 	b.Log.Noticef("Initializing transport (%s).", b.parts.Name)
 	b.binding = binding{
 		sched: b.env.Turns, log: b.Log, handler: h, open: b.open, close: b.closeSockets, announce: b.parts.Announce,
+		addr: b.Settings.Links[0].Bind, exact: b.Settings.Links[0].Exact, unicast: b.parts.Unicast,
 	}
 	m, state, err := b.env.Net.Watch(b.Settings.Links[0].Bind, b.binding.set)
 	if err != nil {

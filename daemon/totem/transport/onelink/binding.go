@@ -2,6 +2,7 @@ package onelink
 
 import (
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -30,6 +31,10 @@ type binding struct {
 	// announce, if set, is called when the interface is up for the first time, before the handler is told.
 	announce func()
 
+	addr    netip.Addr // as configured
+	exact   bool       // see transport.LinkSettings.Exact
+	unicast bool       // see Parts.Unicast
+
 	state    net.State
 	isOpen   bool // the sockets are open
 	reported bool // the handler has been told something
@@ -44,14 +49,22 @@ func (b *binding) set(s net.State) {
 	if b.stopped {
 		return
 	}
-	same := s.Up && b.state.Up && s.Addr == b.state.Addr && s.Index == b.state.Index
+	if b.exact {
+		s = s.Only(b.addr)
+	}
+	s.Routed = s.Routed && b.unicast
+	if s.Routed && !b.state.Routed {
+		b.log.Noticef("No active interface has the address %v; using it through other interfaces.", s.Addr)
+	}
+	anyInterface := b.unicast && !net.Scoped(s.Addr)
+	same := s.Usable() && s.Addr == b.state.Addr && (anyInterface || s.Index == b.state.Index)
 	b.state = s
 	if same && b.isOpen {
 		return
 	}
 	b.stopRetry()
 	b.shut()
-	if !s.Up {
+	if !s.Usable() {
 		b.tell(false)
 		return
 	}
@@ -114,6 +127,7 @@ func (b *binding) tell(up bool) {
 		}
 	} else {
 		b.log.Noticef("The network interface is down.")
+		b.log.Warningf("No active interface has the address %v; waiting for it.", b.addr)
 	}
 	b.handler.Interface(up)
 }

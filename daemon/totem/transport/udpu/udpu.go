@@ -22,7 +22,7 @@ type Transport struct {
 // New returns a transport that has not been started.
 func New(env transport.Env, s transport.Settings) (*Transport, error) {
 	t := &Transport{}
-	t.Init(env, onelink.Parts{Name: "UDP/IP Unicast", Open: t.open, Announce: t.announce, Accept: t.Listed, Ways: t.ways})
+	t.Init(env, onelink.Parts{Name: "UDP/IP Unicast", Open: t.open, Announce: t.announce, Accept: t.Listed, Ways: t.ways, Unicast: true})
 	return t, t.Apply(s)
 }
 
@@ -30,7 +30,7 @@ func New(env transport.Env, s transport.Settings) (*Transport, error) {
 // multicasts of the node that sent it.
 func (t *Transport) open(s net.State) (err error) {
 	t.socket, err = t.Listen(netip.AddrPortFrom(s.Addr, t.Settings.Links[0].Port),
-		net.Options{RecvBuffer: socketBuffer, SendBuffer: socketBuffer}, true)
+		net.Options{RecvBuffer: socketBuffer, SendBuffer: socketBuffer, FreeBind: s.Routed}, true)
 	return err
 }
 
