@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -54,6 +55,10 @@ func (c *Client) TryLock(ctx context.Context, name string, mode Mode) (*Lock, er
 	return c.lock(ctx, name, mode, noQueue)
 }
 
+// releases makes a release happen before the next grant in the Go memory model, as with sync.Mutex. The grant itself comes
+// through another process, so without this the race detector reports data that the lock protects.
+var releases atomic.Uint64
+
 func (c *Client) lock(ctx context.Context, name string, mode Mode, flags uint32) (*Lock, error) {
 	s, err := c.session(ctx)
 	if err != nil {
@@ -63,6 +68,7 @@ func (c *Client) lock(ctx context.Context, name string, mode Mode, flags uint32)
 	if err != nil {
 		return nil, call.Failed(err, reasons, "lck: lock %q", name)
 	}
+	releases.Load()
 	return l, nil
 }
 
@@ -86,6 +92,7 @@ func (c *Client) session(ctx context.Context) (*session, error) {
 
 // Close releases all locks.
 func (c *Client) Close() error {
+	releases.Add(1)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed = true; c.current != nil {
@@ -111,5 +118,6 @@ func (l *Lock) Wanted() <-chan struct{} { return l.wanted }
 
 // Unlock releases the lock. [ErrLost]: it was not the program's any more.
 func (l *Lock) Unlock(ctx context.Context) error {
+	releases.Add(1)
 	return call.Failed(l.release(ctx), reasons, "lck: unlock %q", l.o.name)
 }
