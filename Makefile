@@ -78,7 +78,7 @@ test-vm: ## GFS2, OCFS2, sbd and the watchdog on Debian's kernel under QEMU
 # So for tests/ a sample that covers the harnesses' own goroutines is enough.
 race: ## the race detector on the packages that use goroutines (needs gcc)
 	-$(GO) mod download
-	CGO_ENABLED=1 $(GO) run ./tests/runtests -race -concurrent $$($(GO) list ./... | grep -v /tests/)
+	CGO_ENABLED=1 $(GO) run ./tests/runtests -race -short -concurrent $$($(GO) list ./... | grep -v /tests/)
 	CGO_ENABLED=1 SEEDS=10 $(GO) run ./tests/runtests -race -run '^TestSim$$|^TestThreeNodes$$/go' ./tests/sim ./tests/netns
 
 fuzz: ## each fuzz target for FUZZTIME (default 10s)

@@ -6,6 +6,7 @@ import (
 	"math/rand"
 	"os"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/component"
@@ -67,9 +68,14 @@ func Main(run func() int, services ...string) {
 			fmt.Println("the services for the examples do not start:", err)
 			return 1
 		}
+		offloaded.Load()
 		return run()
 	}))
 }
+
+// offloaded orders the daemon's finished background work before the tests: starting a service reads os.Stderr, which package
+// testing then replaces. The daemon's responses arrive through shared memory, which the Go memory model does not cover.
+var offloaded atomic.Uint64
 
 // memory is what the node would have on a disk.
 type memory struct{ ring uint64 }
@@ -111,6 +117,7 @@ func Start(cluster string) error {
 		offload := func(work, then func()) {
 			go func() {
 				work()
+				offloaded.Add(1)
 				for lp.Post(then) == loop.ErrBusy {
 					time.Sleep(time.Millisecond)
 				}
