@@ -160,14 +160,7 @@ func nodeInit() {
 		fail("hostname", err)
 	}
 	for i, p := range sp.Overlay {
-		up, work := fmt.Sprintf("%s/ovl%d.up", sp.Dir, i), fmt.Sprintf("%s/ovl%d.work", sp.Dir, i)
-		for _, d := range []string{up, work} {
-			if err := os.MkdirAll(d, 0o755); err != nil {
-				fail(d, err)
-			}
-		}
-		opt := fmt.Sprintf("lowerdir=%s,upperdir=%s,workdir=%s", p, up, work)
-		if err := unix.Mount("overlay", p, "overlay", 0, opt); err != nil {
+		if err := shadowDir(p, fmt.Sprintf("%s/ovl%d", sp.Dir, i)); err != nil {
 			fail("overlay on "+p, err)
 		}
 	}
