@@ -44,10 +44,16 @@ func TestProtocols(t *testing.T) {
 		}
 		return out
 	}
-	want := full("LC_ALL=C") // with Debian's libraries
+	const want = "CS_ERR_NO_SPACE\n"
+	t.Run("debian", func(t *testing.T) {
+		debianLibraries(t)
+		if got := full("LC_ALL=C"); got != want {
+			t.Errorf("without room: %q, want %q", got, want)
+		}
+	})
 	for _, p := range protocols {
 		if got := full("LD_LIBRARY_PATH="+dir, ipcVariable+p); got != want {
-			t.Errorf("without room over %s: %s, with Debian's libraries: %s", p, got, want)
+			t.Errorf("without room over %s: %q, want %q", p, got, want)
 		}
 	}
 	n.Exec("umount", "/dev/shm")

@@ -181,6 +181,9 @@ func TestPlainBuild(t *testing.T) {
 			}
 			want := regexp.MustCompile(h.plain)
 			o := watch(t, env, progs.argv(h.mode)...)
+			if reason, ok := strings.CutPrefix(o.out, "skip: "); ok && o.err == nil {
+				t.Skip("skip: " + reason)
+			}
 			for n := 1; n < max(h.tries, 5) && !want.MatchString(o.String()); n++ {
 				o = watch(t, env, progs.argv(h.mode)...)
 			}
