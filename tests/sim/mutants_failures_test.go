@@ -40,7 +40,7 @@ var failureMutants = []codeMutant{
 		{"	if len(a.Shut) > 0 && m.now", "	if !MUTANT && len(a.Shut) > 0 && m.now"}}},
 	{name: "nodes on a ring do not call", file: fileSettle, by: "TestPartialNetworksSettle", edits: []edit{
 		{"	case m.ears.Needed(m.now, m.memb):", "	case !MUTANT && m.ears.Needed(m.now, m.memb):"}}},
-	{name: "who has died is let in", file: fileSettle, by: "TestDeathInAPartialNetwork", edits: []edit{
+	{name: "who has died is let in", file: fileSettle, in: "totem/srp", by: "TestOnlyLiveNodesAreInvited", edits: []edit{
 		{" && m.ears.Calls(m.now, id) && !m.keeps() {", " && (MUTANT || m.ears.Calls(m.now, id) && !m.keeps()) {"}}},
 	{name: "who is heard again stays apart", file: fileSettle, by: "TestPartialNetworkHealsInParts", edits: []edit{
 		{"		if !m.memb.has(id)", "		if !MUTANT && !m.memb.has(id)"}}},
