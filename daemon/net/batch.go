@@ -29,6 +29,8 @@ func NewAddr(to netip.AddrPort, scope uint32) *Addr {
 type Batch struct {
 	// Stats counts the results of all datagrams sent with this batch.
 	Stats SendStats
+	// Unsegmented sends every frame as a datagram of its own, without UDP segmentation offload. Reset leaves it as it is.
+	Unsegmented bool
 
 	frames [][]byte
 	runs   []Run

@@ -148,7 +148,11 @@ func (s *Socket) Send(b *net.Batch) {
 		if s.changes != s.net.changes {
 			s.changes, s.noSegment = s.net.changes, 0
 		}
-		s.net.tx.build(b, s.noSegment)
+		limit := s.noSegment
+		if b.Unsegmented || !s.canSegment {
+			limit = 1
+		}
+		s.net.tx.build(b, limit)
 		s.flush(&b.Stats)
 	}
 	b.Reset()
@@ -191,11 +195,17 @@ func (s *Socket) flush(stats *net.SendStats) {
 	}
 }
 
+// supportsSegmentation reports whether the kernel knows UDP_SEGMENT. A send cannot find that out: kernels before 4.18 ignore
+// the control message, and transmit all segments as one datagram.
+func supportsSegmentation(fd int) bool {
+	_, err := unix.GetsockoptInt(fd, unix.SOL_UDP, unix.UDP_SEGMENT)
+	return err == nil
+}
+
 // segmentationRefused recognises the kernel's answers when it cannot segment:
 //
 //   - EIO: no checksum offload on the way out
 //   - EINVAL, EMSGSIZE: segments larger than the MTU
-//   - EINVAL: kernels before 4.18
 func segmentationRefused(errno unix.Errno) bool {
 	switch errno {
 	case unix.EIO, unix.EINVAL, unix.EMSGSIZE, unix.EOPNOTSUPP, unix.ENOPROTOOPT:

@@ -19,6 +19,8 @@ type Socket struct {
 	watch *loop.Watch
 	opts  net.Options
 
+	canSegment bool // the kernel knows UDP_SEGMENT
+
 	noSegment int // frames of this size and more are not segmented; 0 means no limit is known
 	changes   int // Network.changes when that was found out
 
@@ -35,7 +37,7 @@ func (n *Network) Listen(addr netip.AddrPort, o net.Options) (net.Socket, error)
 	if err != nil {
 		return nil, err
 	}
-	s := &Socket{net: n, addr: addr, fd: fd, opts: o, changes: n.changes}
+	s := &Socket{net: n, addr: addr, fd: fd, opts: o, changes: n.changes, canSegment: supportsSegmentation(fd)}
 	s.tellFn = s.tell
 	if s.watch, err = n.loop.Watch(fd, loop.Readable, loop.High, s.ready); err != nil {
 		unix.Close(fd)
