@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/net"
 )
 
@@ -19,8 +20,8 @@ type datagram struct {
 	arriveFn func()
 }
 
-// carry decides what becomes of a datagram on its way to an interface.
-func (n *Network) carry(s *socket, to *iface, dest netip.AddrPort, data []byte) {
+// carry decides what becomes of a datagram on its way to an interface. left is when it has left the sender.
+func (n *Network) carry(s *socket, to *iface, dest netip.AddrPort, data []byte, left clock.Instant) {
 	d := s.iface.way(to)
 	if n.tap != nil {
 		n.tap(d.way, data)
@@ -36,6 +37,10 @@ func (n *Network) carry(s *socket, to *iface, dest netip.AddrPort, data []byte) 
 		n.answer(s, d, net.Fault{To: dest, Err: unix.EMSGSIZE, MTU: c.MTU, Remote: true})
 		return
 	}
+	left, ok := to.port.pass(left, packetSize(data, dest.Addr()))
+	if !ok {
+		return
+	}
 	copies := 1
 	if n.chance(c.Loss) {
 		copies = 0
@@ -44,7 +49,7 @@ func (n *Network) carry(s *socket, to *iface, dest netip.AddrPort, data []byte) 
 		copies++
 	}
 	for range copies {
-		at := n.world.Now().Add(c.Delay + n.upTo(c.Jitter))
+		at := left.Add(c.Delay + n.upTo(c.Jitter))
 		if n.chance(c.Reorder) {
 			at = at.Add(n.upTo(c.ReorderBy))
 		} else {

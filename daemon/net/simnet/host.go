@@ -19,6 +19,8 @@ type Host struct {
 	ifaces   []*iface // by link
 	sockets  []*socket
 	monitors []*monitor
+
+	dropSegmented func(segments [][]byte) bool
 }
 
 // iface is an interface.
@@ -29,6 +31,8 @@ type iface struct {
 	mtu    int
 	up     bool
 	ways   []*direction // to the hosts, by their number; nil until the first datagram
+
+	transmit, port fifo
 }
 
 // AddHost adds a machine. It has the first address on link 0, the next one on link 1, and so on.

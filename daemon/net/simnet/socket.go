@@ -146,6 +146,7 @@ func (s *socket) Receive(in *net.Inbox) (empty bool) {
 func (s *socket) Send(b *net.Batch) {
 	if !s.closed && !b.Empty() {
 		b.Stats.Calls++
+		s.proc.host.offload(b)
 		for all := b.Deliveries(); len(all) > 0; {
 			n := different(all)
 			s.sendRound(b, all[:n])
@@ -201,15 +202,19 @@ func (s *socket) send(data []byte, to netip.AddrPort, stats *net.SendStats) {
 	}
 	stats.Datagrams++
 	stats.Bytes += uint64(len(data))
+	left, ok := i.transmit.pass(n.world.Now(), packetSize(data, to.Addr()))
+	if !ok {
+		return
+	}
 	if !group {
 		if dest := n.addrs[to.Addr()]; dest != nil && dest.link == i.link {
-			n.carry(s, dest, to, data)
+			n.carry(s, dest, to, data, left)
 		}
 		return
 	}
 	for _, h := range n.hosts {
 		if h != i.host && i.link < len(h.ifaces) {
-			n.carry(s, h.ifaces[i.link], to, data)
+			n.carry(s, h.ifaces[i.link], to, data, left)
 		}
 	}
 }
