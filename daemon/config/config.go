@@ -97,6 +97,8 @@ type Params struct {
 	MissCount             uint32
 	BlockUnlistedIPs      uint32 // 0 or 1
 	CancelHoldOnRetrans   uint32 // 0 or 1
+	// NoUDPSegmentation is set by udp_segmentation: off.
+	NoUDPSegmentation bool
 
 	KnetPMTUDIntervalS       uint32
 	KnetMTU                  uint32 // bytes; 0 automatic
@@ -366,6 +368,8 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 		return ok && n != 0
 	}
 	p.WindowSet, p.MaxMsgsSet = set("totem.window_size"), set("totem.max_messages")
+	segmentation, _ := m.GetString("totem.udp_segmentation")
+	p.NoUDPSegmentation = segmentation == "off" && deleted != "totem.udp_segmentation"
 	p.KnetCompressionLevel = 0
 	if n, err := m.GetInt32("totem.knet_compression_level"); err == nil && deleted != "totem.knet_compression_level" {
 		p.KnetCompressionLevel = n
@@ -400,7 +404,7 @@ func (p *Params) leastSilenceMs() uint32 {
 // IsParam says whether a change of key changes Params.
 func IsParam(key string) bool {
 	switch key {
-	case "totem.token_coefficient", "totem.silence_timeout", "totem.knet_compression_level", "totem.knet_compression_model":
+	case "totem.token_coefficient", "totem.silence_timeout", "totem.udp_segmentation", "totem.knet_compression_level", "totem.knet_compression_model":
 		return true
 	}
 	for _, list := range [][]param{params, flags} {

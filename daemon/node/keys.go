@@ -95,7 +95,7 @@ func (n *Node) totemChanged(ev icmap.Event, key string, _, _ icmap.Value) {
 	if err != nil {
 		log.Errorf("%v", err)
 	}
-	n.driver.Reconfigure(n.protocol(n.config))
+	n.reconfigure(n.config)
 	if err := n.driver.Apply(settings(n.config)); err != nil {
 		log.Errorf("Cannot apply %s: %v", key, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/engine/votequorum"
 	"github.com/corosync-go/corosync/daemon/engine/wd"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/egress"
 	"github.com/corosync-go/corosync/daemon/ipcserver"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
@@ -116,6 +117,7 @@ type Node struct {
 	registry  lcr.Registry
 	refs      []*lcr.Ref
 	transport transport.Transport
+	egress    *egress.Controller
 	driver    *driver.Driver
 	router    *service.Router
 	ipc       *ipcserver.Server
@@ -134,6 +136,8 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	if err := n.register(); err != nil {
 		return nil, err
 	}
+	n.egress = egress.New(env.Turns, env.Logs.Logger("TOTEM"))
+	n.egress.AllowSegmentation(!c.Totem.NoUDPSegmentation)
 	if err := n.openTransport(); err != nil {
 		return nil, err
 	}
@@ -141,7 +145,7 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	var err error
 	n.driver, err = driver.New(driver.Config{
 		SRP: n.protocol(c), Members: members(c), Loop: env.Turns, Transport: n.wire(), Store: env.Store, Rand: env.Rand,
-		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining,
+		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Egress: n.egress,
 	}, ringHandler{n})
 	if err != nil {
 		return nil, err
@@ -204,7 +208,7 @@ func (n *Node) openTransport() error {
 	}
 	n.log.Debugf("Initializing transport %s", name)
 	n.transport, err = construct(transport.Env{
-		Turns: n.env.Turns, Net: n.env.Net, Logs: n.env.Logs, Guardian: n.env.Guardian,
+		Turns: n.env.Turns, Net: n.egress.Wrap(n.env.Net), Logs: n.env.Logs, Guardian: n.env.Guardian,
 	}, settings(n.config))
 	return err
 }
@@ -422,6 +426,6 @@ func (n *Node) apply(next *config.Config) error {
 	if err != nil {
 		return err
 	}
-	n.driver.Reconfigure(n.protocol(next))
+	n.reconfigure(next)
 	return nil
 }

@@ -11,7 +11,9 @@ import (
 func (n *Node) protocol(c *config.Config) srp.Config {
 	t := &c.Totem
 	window, visit := int(t.WindowMsgs), int(t.MaxMsgs)
+	var congestion srp.Congestion
 	if !n.env.CRules {
+		congestion = n.egress
 		if !t.WindowSet {
 			window = 0
 		}
@@ -45,11 +47,18 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		Adapt:                       !n.env.CRules,
 		MissCountConst:              int(t.MissCount),
 		CancelTokenHoldOnRetransmit: t.CancelHoldOnRetrans != 0,
+		Congestion:                  congestion,
 		StartSeq:                    n.env.StartSeq,
 		Check:                       n.env.Check,
 		CRules:                      n.env.CRules,
 		Buggify:                     n.env.Buggify,
 	}
+}
+
+// reconfigure applies the parameters that may change while the ring runs.
+func (n *Node) reconfigure(c *config.Config) {
+	n.egress.AllowSegmentation(!c.Totem.NoUDPSegmentation)
+	n.driver.Reconfigure(n.protocol(c))
 }
 
 // logParameters logs the protocol parameters of c as 3.1 does at start and after a reload, for whoever compares nodes.

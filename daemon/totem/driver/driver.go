@@ -43,6 +43,8 @@ type Config struct {
 	Loop      clock.Turns
 	Transport transport.Transport
 	Store     Store
+	// Egress, optional, is what the sockets of Transport send through.
+	Egress Egress
 	// Rand is the source of chance; its seed decides a simulation.
 	Rand *rand.Rand
 	Log  logsys.Logger
@@ -126,6 +128,7 @@ func (d *Driver) Leave() {
 		d.output(&o)
 	}
 	d.flush()
+	d.flushEgress()
 	d.cfg.Transport.Bequeath(nil)
 	d.stop()
 }
@@ -354,6 +357,7 @@ func (d *Driver) flush() {
 		return
 	}
 	d.cfg.Transport.Send(d.batch)
+	d.endBurst()
 	clear(d.batch)
 	d.batch = d.batch[:0]
 }

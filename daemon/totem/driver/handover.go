@@ -26,6 +26,7 @@ func (d *Driver) Hand(s *handover.State) {
 		s.Later("the ring is being formed")
 		return
 	}
+	d.flushEgress()
 	s.In("srp", machine.Hand)
 	s.In("pg", d.pg.Hand)
 	s.Value("processors", &d.processors)

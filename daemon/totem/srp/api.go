@@ -60,6 +60,8 @@ type Config struct {
 	// CancelTokenHoldOnRetransmit keeps an idle token going while something is retransmitted
 	// [cancel_token_hold_on_retransmit].
 	CancelTokenHoldOnRetransmit bool
+	// Congestion, optional, follows the loss of messages and limits the bytes of a visit. Start.
+	Congestion Congestion
 
 	// StartSeq is the number before the first message and the first token of each ring. All nodes must agree; it is 0
 	// except in tests of the wrap-around. Start.

@@ -108,6 +108,7 @@ func (m *Machine) enterCommit() {
 	m.stats.CommitEntered++
 	m.stats.ContinuousGather = 0
 	m.flow, m.pace, m.lastVisit = flowControl{}, pace{}, 0
+	m.congestion().NewRing()
 	m.first = tokenFirst{able: m.first.able[:0]}
 }
 

@@ -89,6 +89,9 @@ func (m *Machine) store(q *sortQueue, in *wire.Mcast, frame []byte) bool {
 	if !q.inRange(in.Seq) || q.get(in.Seq) != nil {
 		m.stats.RxDuplicate++
 		m.pace.again++
+		if in.Ring == m.ring {
+			m.congestion().Missed(in.Seq)
+		}
 		return false
 	}
 	m.pace.heard(in.SystemFrom)

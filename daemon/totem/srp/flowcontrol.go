@@ -75,7 +75,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
 		q = m.recovery
 	}
 	sent := uint32(0)
-	for sent < allowed && q.inRange(t.Seq.Next()) {
+	for sent < allowed && q.inRange(t.Seq.Next()) && !m.congestion().Full() {
 		var frame []byte
 		h := wire.Mcast{SystemFrom: m.id, Seq: t.Seq.Next(), ThisSeqno: m.thisSeqno, Ring: m.ring}
 		h.NodeID = m.id
@@ -93,6 +93,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
 		m.thisSeqno++
 		q.put(t.Seq, item{frame: frame, systemFrom: m.id, source: m.id})
 		m.emit(Output{Kind: Multicast, Frame: frame})
+		m.congestion().Sending(t.Seq, len(frame), Original)
 		if !h.Encapsulated {
 			m.stats.McastTx++
 		}

@@ -128,6 +128,8 @@ type Machine struct {
 	pausedFor time.Duration
 	lastBad   clock.Instant // last line about a frame of another program
 
+	retransmitLog retransmitLog `handover:"-"`
+
 	stats  Stats
 	visits tokenStats
 
@@ -293,6 +295,7 @@ func (m *Machine) Reconfigure(cfg Config) {
 	old := &m.cfg
 	cfg.NodeID, cfg.StoredSeq, cfg.NetMTU, cfg.StartSeq = old.NodeID, old.StoredSeq, old.NetMTU, old.StartSeq
 	cfg.HeartbeatFailuresAllowed, cfg.MaxNetworkDelay = old.HeartbeatFailuresAllowed, old.MaxNetworkDelay
+	cfg.Congestion = old.Congestion
 	cfg.normalize()
 	m.ears.Expect(cfg.Nodes, old.Nodes)
 	m.cfg = cfg

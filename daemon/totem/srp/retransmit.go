@@ -1,9 +1,6 @@
 package srp
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -35,7 +32,12 @@ func (m *Machine) nextFrame() ([]byte, totem.Guarantee) {
 // list. What nobody can serve stays, except what cannot be missing: there is room for few requests.
 func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uint32 {
 	if len(t.RTR) > 0 {
-		m.logRequests(t)
+		m.retransmitLog.write(m.log, m.now, t.RTR)
+	}
+	for _, r := range t.RTR { // first, because a loss may shrink this burst
+		if r.Ring == m.ring {
+			m.congestion().Missed(r.Seq)
+		}
 	}
 	served := uint32(0)
 	kept := t.RTR[:0]
@@ -44,7 +46,7 @@ func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uin
 			continue
 		}
 		var it *item
-		if served < allowed && !m.cfg.buggify("request not served") {
+		if served < allowed && !m.congestion().Full() && !m.cfg.buggify("request not served") {
 			it = q.get(r.Seq)
 		}
 		if it == nil {
@@ -52,6 +54,11 @@ func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uin
 			continue
 		}
 		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
+		kind := Relayed
+		if it.resent || it.source == m.id {
+			kind = Repeated
+		}
+		m.congestion().Sending(r.Seq, len(it.frame), kind)
 		it.resent = true
 		m.stats.McastRetx++
 		m.stats.McastRx++
@@ -85,14 +92,6 @@ func (m *Machine) request(t *wire.Token, q *sortQueue) {
 			m.stats.RetransRequest++
 		}
 	}
-}
-
-func (m *Machine) logRequests(t *wire.Token) {
-	var b strings.Builder
-	for i := range t.RTR {
-		fmt.Fprintf(&b, "%v ", t.RTR[i].Seq)
-	}
-	m.log.Noticef("Retransmit List: %s", b.String())
 }
 
 // sendToken sends the token that this node holds on, or, if forward is not set, keeps it; in both cases until a newer one

@@ -50,13 +50,15 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	backlog := m.backlog()
 	m.visits.record(m.now, backlog)
 	members := len(m.membersOnRing())
+	m.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.tokenTimeout())
 	m.pace.visit(&m.cfg, t, m.sinceToken(), members, backlog, &m.flow)
 	visit, window := m.pace.windows(&m.cfg)
 	allowed := m.flow.allowed(&m.cfg, t, visit, window, members, backlog)
 	if allowed > 1 && m.cfg.buggify("one message per visit") {
 		allowed = 1
 	}
-	first := forward && m.isBurst(allowed, backlog) && m.tokenGoesFirst()
+	// A token that overtakes a retransmission makes the next node request the message again.
+	first := forward && len(t.RTR) == 0 && !m.congestion().Paced() && m.isBurst(allowed, backlog) && m.tokenGoesFirst()
 	place := 0
 	if first {
 		place = m.placeForToken()

@@ -1,0 +1,152 @@
+package egress
+
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/srp"
+)
+
+const (
+	// minBurst is the size in bytes below which the outcome of a burst says nothing about queues.
+	minBurst = 8000
+	// pacedRotation is how long the paced bursts of all members should take together. It is below the shortest adaptive
+	// token retransmit timeout.
+	pacedRotation = 32 * time.Millisecond
+	// Pacing on all members together may delay the token by 1/timeoutShare of its timeout, and on one by longestDelay.
+	timeoutShare = 4
+	longestDelay = 250 * time.Millisecond
+	// pacingLogInterval is the least time between two reports that pacing has begun.
+	pacingLogInterval = time.Minute
+)
+
+// Controller implements srp.Congestion and driver.Egress. Its methods are called on the owner loop.
+type Controller struct {
+	turns clock.Turns
+	log   logsys.Logger
+
+	segmentation bool // allowed by the configuration
+	members      int
+
+	burst   burst // of the current token visit
+	tracker tracker
+	offload offload
+	rate    rateControl
+	pacer   *pacer
+
+	pacingLogged bool // the log says that this node paces
+	quietUntil   clock.Instant
+}
+
+// New returns a controller that allows segmentation and does not pace.
+func New(turns clock.Turns, log logsys.Logger) *Controller {
+	return &Controller{turns: turns, log: log, segmentation: true, members: 1, pacer: newPacer(turns)}
+}
+
+// AllowSegmentation applies totem.udp_segmentation. A change discards what is known about the driver.
+func (c *Controller) AllowSegmentation(allow bool) {
+	if allow != c.segmentation {
+		c.segmentation, c.offload = allow, offload{}
+	}
+}
+
+// NewRing forgets the bursts of the previous ring.
+func (c *Controller) NewRing() { c.tracker.reset() }
+
+// Visit begins a token visit. All members have the messages up to acked, and declare the token lost after timeout.
+func (c *Controller) Visit(acked seq.Num, members int, timeout time.Duration) {
+	c.members = max(members, 1)
+	c.pacer.maxDelay = min(timeout/time.Duration(timeoutShare*c.members), longestDelay)
+	for b, ok := c.tracker.acknowledged(acked); ok; b, ok = c.tracker.acknowledged(acked) {
+		c.outcome(&b, false)
+	}
+}
+
+// Missed notes that a member has not received message s.
+func (c *Controller) Missed(s seq.Num) {
+	if b, ok := c.tracker.missed(s); ok {
+		c.outcome(&b, true)
+	}
+}
+
+// Sending adds a message to the current burst.
+func (c *Controller) Sending(s seq.Num, size int, kind srp.Transmission) { c.burst.add(s, size, kind) }
+
+// Paced reports whether bursts are paced.
+func (c *Controller) Paced() bool { return c.pacer.rate > 0 }
+
+// Full reports whether the current burst has used up its time. An empty burst is never full.
+func (c *Controller) Full() bool {
+	return c.Paced() &&
+		c.pacer.duration(c.burst.payload*(c.members-1)) > min(pacedRotation/time.Duration(c.members), c.pacer.maxDelay/2)
+}
+
+// EndBurst notes that the transport has sent the current burst, if there is one. It reports whether the token should
+// keep rotating, because the search for a rate advances only with retransmissions.
+func (c *Controller) EndBurst() (hurry bool) {
+	b := c.burst
+	b.step, b.segmented = c.rate.step, b.segmentable && c.maySegment()
+	c.burst = burst{}
+	if b.segmentable || b.bytes >= minBurst {
+		c.tracker.add(b)
+	}
+	return b.retransmits && b.bytes >= minBurst && c.rate.searching()
+}
+
+// Flush sends the datagrams that pacing holds back.
+func (c *Controller) Flush() { c.pacer.flush() }
+
+func (c *Controller) maySegment() bool {
+	return c.segmentation && c.offload.state == offloadOn && !c.Paced() && c.burst.payload > 0 && !c.burst.retransmits
+}
+
+func (c *Controller) outcome(b *burst, lost bool) {
+	now := c.turns.Now()
+	if c.segmentation && b.segmentable && !b.retransmits && b.step == 0 {
+		c.updateOffload(now, b, lost)
+	}
+	// The loss of a segmented burst may be the driver's fault. Its retransmission shows whether a queue is too short.
+	// A relayed message is acknowledged even if a queue has dropped the copies for members that already had it.
+	if b.bytes >= minBurst && (lost && !b.segmented || !lost && !b.relayed) {
+		c.updateRate(now, b, lost)
+	}
+}
+
+func (c *Controller) updateOffload(now clock.Instant, b *burst, lost bool) {
+	wasOff := c.offload.state == offloadOff
+	c.offload.observe(now, b.segmented, lost)
+	switch off := c.offload.state == offloadOff; {
+	case off && !wasOff:
+		c.log.Warningf("Disabling UDP segmentation offload for %d minutes: segmented sends are lost while single datagrams arrive. "+
+			"Check the network driver, or set totem.udp_segmentation to off.", offloadRetry/time.Minute)
+	case wasOff && !off:
+		c.log.Infof("Enabling UDP segmentation offload again.")
+	}
+}
+
+func (c *Controller) updateRate(now clock.Instant, b *burst, lost bool) {
+	step := c.rate.step
+	switch {
+	case b.step == step && lost:
+		c.rate.lost(now, b.bytes)
+	case b.step == step:
+		c.rate.arrived(now, b.bytes)
+	case !lost:
+		c.rate.arrivedLate(now, b.step, b.bytes)
+	}
+	c.pacer.rate = c.rate.rate()
+	switch {
+	case c.rate.step != step:
+		c.log.Debugf("Pacing rate is now %d Mbit/s (0 is unlimited).", rates[c.rate.step])
+	case c.rate.delivered < probeBursts: // the rate has not settled
+	case c.Paced() && !c.pacingLogged && now >= c.quietUntil:
+		c.pacingLogged, c.quietUntil = true, now.Add(pacingLogInterval)
+		c.log.Noticef("Pacing transmissions at %d Mbit/s: faster bursts are lost. A transmit queue or switch buffer may be too short.",
+			rates[c.rate.step])
+	case !c.Paced() && c.pacingLogged:
+		c.pacingLogged = false
+		c.log.Noticef("Transmissions are no longer paced.")
+	}
+}

@@ -1,0 +1,122 @@
+package egress
+
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+)
+
+// megabit is 1 Mbit/s in bytes per second.
+const megabit = 1_000_000 / 8
+
+// rates are the steps of pacing in Mbit/s; the first is no pacing. There is a step just below each common link speed.
+var rates = [...]int{0, 2000, 900, 400, 200, 90, 40, 20, 9, 4}
+
+const (
+	minRun, maxRun = 3, 96       // bounds of the run of lost bursts that lowers the rate
+	noiseMemory    = time.Minute // how long a raised threshold outlasts the random loss that caused it
+
+	minHold, maxHold = time.Second, 32 * time.Second // bounds of the time from lowering the rate to probing a higher one
+	probeBursts      = 8                             // delivered bursts that a step up requires
+)
+
+// rateControl chooses the pacing rate. The zero value does not pace.
+//
+// A short queue drops every burst above some size at a given rate, so a run of lost bursts lowers the rate by one step.
+// Random loss produces runs too, and pacing would only add delay to it. The difference is that a random run ends by
+// itself: a burst as large as a lost one arrives at the same rate. The threshold stays well above such runs.
+type rateControl struct {
+	step int // index into rates
+
+	run       int // lost bursts at this step since one of their size was delivered
+	delivered int // bursts at this step, up to probeBursts
+
+	lostBytes [len(rates)]int // by step: the mean burst size of the latest run
+
+	noise     int           // threshold that random loss calls for
+	noiseAt   clock.Instant // when random loss was last seen
+	exhausted bool          // every rate has failed at the highest threshold
+
+	hold    time.Duration // doubles with each failed probe
+	probeAt clock.Instant
+	probing bool // the last change was a step up, and has yet to prove itself
+}
+
+// rate returns bytes per second, or 0 for no pacing.
+func (r *rateControl) rate() int { return rates[r.step] * megabit }
+
+func (r *rateControl) threshold() int { return max(r.noise, minRun) }
+
+// searching reports whether further retransmissions may lead to a rate that works. It turns false if no rate does.
+func (r *rateControl) searching() bool {
+	return (r.run > 0 || r.step > 0 && r.delivered == 0) && !r.exhausted
+}
+
+// lost takes a lost burst that was sent at the current rate.
+func (r *rateControl) lost(now clock.Instant, bytes int) {
+	if now.Sub(r.noiseAt) > noiseMemory {
+		r.noise, r.exhausted = 0, false
+	}
+	r.run++
+	r.lostBytes[r.step] += (bytes - r.lostBytes[r.step]) / r.run
+	switch {
+	case r.run < r.threshold():
+	case r.step == len(rates)-1:
+		exhausted := r.noise == maxRun
+		r.restart(now, 2*r.threshold()) // no rate helps
+		r.exhausted = exhausted
+	default:
+		if r.probing {
+			r.hold *= 2
+		}
+		r.hold = min(max(r.hold, minHold), maxHold)
+		r.probeAt = now.Add(r.hold)
+		r.move(+1)
+	}
+}
+
+// arrived takes a delivered burst that was sent at the current rate.
+func (r *rateControl) arrived(now clock.Instant, bytes int) {
+	if r.run > 0 && r.refutes(r.step, bytes) {
+		needed := min(2*r.run+1, maxRun)
+		r.run, r.exhausted = 0, false
+		if 3*needed >= r.noise {
+			r.noiseAt = now
+		}
+		if needed > r.threshold() {
+			r.restart(now, needed) // runs of chance may have caused the earlier steps
+			return
+		}
+	}
+	r.delivered = min(r.delivered+1, probeBursts)
+	if r.delivered < probeBursts || now < r.probeAt {
+		return
+	}
+	if r.probing {
+		r.hold, r.probing = 0, false
+	}
+	if r.step > 0 {
+		r.move(-1)
+	}
+}
+
+// arrivedLate takes a delivered burst that was sent at another step. Acknowledgements are cumulative, so under heavy random
+// loss they lag behind the requests for retransmission, and a run may turn out to have been none.
+func (r *rateControl) arrivedLate(now clock.Instant, step, bytes int) {
+	if step < r.step && r.refutes(step, bytes) {
+		r.restart(now, 2*r.threshold())
+	}
+}
+
+// refutes reports whether a delivered burst is about as large as those lost at its step, or larger.
+func (r *rateControl) refutes(step, bytes int) bool { return bytes+bytes/32 >= r.lostBytes[step] }
+
+func (r *rateControl) move(steps int) {
+	r.step += steps
+	r.run, r.delivered, r.probing = 0, 0, steps < 0
+}
+
+// restart ends pacing and raises the threshold.
+func (r *rateControl) restart(now clock.Instant, threshold int) {
+	*r = rateControl{noise: min(threshold, maxRun), noiseAt: now}
+}

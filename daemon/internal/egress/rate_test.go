@@ -1,0 +1,61 @@
+package egress
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+)
+
+const epoch = clock.Instant(time.Hour)
+
+func TestRateSettlesAndProbesRarely(t *testing.T) {
+	var r rateControl
+	lost := 0
+	for now := epoch; now.Sub(epoch) < 2*time.Minute; now = now.Add(10 * time.Millisecond) {
+		if r.rate() == 0 || r.rate() > 100*megabit {
+			lost++
+			r.lost(now, large)
+			r.arrived(now, minBurst) // small bursts fit the queue and prove nothing
+		} else {
+			r.arrived(now, large)
+		}
+	}
+	// Five steps down, and probes after 1, 2, 4, 8, 16, 32 and 32 seconds.
+	if r.rate() != 90*megabit || lost != (5+7)*minRun {
+		t.Errorf("%d Mbit/s after %d lost bursts", r.rate()/megabit, lost)
+	}
+}
+
+func TestRateDiscountsRunsOfChance(t *testing.T) {
+	for name, refute := range map[string]func(*rateControl){
+		"a run ends by itself":   func(r *rateControl) { r.arrived(epoch, large) },
+		"a faster burst arrived": func(r *rateControl) { r.arrivedLate(epoch, 0, large) },
+	} {
+		var r rateControl
+		for range minRun + 2 {
+			r.lost(epoch, large)
+		}
+		refute(&r)
+		for range minRun {
+			r.lost(epoch, large)
+		}
+		if r.rate() != 0 {
+			t.Errorf("%s: still paced", name)
+		}
+		if r.lost(epoch.Add(2*noiseMemory), large); r.rate() == 0 {
+			t.Errorf("%s: the raised threshold does not expire", name)
+		}
+	}
+}
+
+// The search keeps the token rotating. It must end before the default fail_recv_const would exclude a receiver.
+func TestRateSearchEnds(t *testing.T) {
+	var r rateControl
+	for range 2000 {
+		r.lost(epoch, large)
+	}
+	if r.searching() {
+		t.Errorf("still searching: %+v", r)
+	}
+}
