@@ -7,18 +7,20 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"os/user"
 	"path/filepath"
-	"strconv"
 	"strings"
-	"time"
+	"syscall"
+
+	"github.com/vishvananda/netlink"
+
+	"github.com/corosync-go/corosync/internal/nss"
 )
 
 // Env is the machine as this package needs it. Its methods may block.
 type Env interface {
 	// Hostname is the node name of uname(2).
 	Hostname() (string, error)
-	// InterfaceAddrs lists the addresses of all local interfaces.
+	// InterfaceAddrs lists the addresses of all local interfaces. IPv6 link-local ones may have a zone.
 	InterfaceAddrs() ([]netip.Addr, error)
 	// Resolve returns the addresses of a host name in the resolver's order.
 	Resolve(name string) ([]netip.Addr, error)
@@ -36,45 +38,51 @@ type Env interface {
 // OS is the Env of a real machine.
 type OS struct{}
 
-// resolveTimeout bounds one question to the resolver.
-const resolveTimeout = 10 * time.Second
+// familyResolver is an Env that can ask for one address family, "ip4" or "ip6". The answer may come from a later source
+// than that of Resolve, which stops at the first source that knows the name.
+type familyResolver interface {
+	resolveFamily(family, name string) ([]netip.Addr, error)
+}
 
 // Hostname implements Env.
 func (OS) Hostname() (string, error) { return os.Hostname() }
 
 // InterfaceAddrs implements Env.
 func (OS) InterfaceAddrs() ([]netip.Addr, error) {
-	list, err := net.InterfaceAddrs()
-	if err != nil {
+	list, err := netlink.AddrList(nil, syscall.AF_UNSPEC)
+	if err != nil && len(list) == 0 { // a dump that a change has interrupted is still useful
 		return nil, err
+	}
+	interfaces, _ := net.Interfaces() // without them, addresses have no zone
+	zones := make(map[int]string, len(interfaces))
+	for _, i := range interfaces {
+		zones[i.Index] = i.Name
 	}
 	addrs := make([]netip.Addr, 0, len(list))
 	for _, a := range list {
-		if n, ok := a.(*net.IPNet); ok {
-			if ip, ok := netip.AddrFromSlice(n.IP); ok {
-				addrs = append(addrs, ip.Unmap())
+		if a.IPNet == nil {
+			continue
+		}
+		if ip, ok := netip.AddrFromSlice(a.IP); ok {
+			if ip = ip.Unmap(); ip.IsLinkLocalUnicast() {
+				ip = ip.WithZone(zones[a.LinkIndex])
 			}
+			addrs = append(addrs, ip)
 		}
 	}
 	return addrs, nil
 }
 
 // Resolve implements Env.
-func (OS) Resolve(name string) ([]netip.Addr, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), resolveTimeout)
-	defer cancel()
-	list, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
-	for i := range list {
-		list[i] = list[i].Unmap()
-	}
-	return list, err
+func (o OS) Resolve(name string) ([]netip.Addr, error) { return o.resolveFamily("ip", name) }
+
+func (OS) resolveFamily(family, name string) ([]netip.Addr, error) {
+	return nss.Host.LookupNetIP(context.Background(), family, name)
 }
 
 // Names implements Env.
 func (OS) Names(addr netip.Addr) []string {
-	ctx, cancel := context.WithTimeout(context.Background(), resolveTimeout)
-	defer cancel()
-	names, err := net.DefaultResolver.LookupAddr(ctx, addr.String())
+	names, err := nss.Host.LookupAddr(context.Background(), addr.String())
 	if err != nil {
 		return nil
 	}
@@ -113,22 +121,14 @@ func (OS) ReadDir(dir string) []string {
 
 // UID implements Env.
 func (OS) UID(name string) (uint32, bool) {
-	u, err := user.Lookup(name)
-	if err != nil {
-		return 0, false
-	}
-	n, err := strconv.ParseUint(u.Uid, 10, 32)
-	return uint32(n), err == nil
+	id, err := nss.Host.UID(context.Background(), name)
+	return id, err == nil
 }
 
 // GID implements Env.
 func (OS) GID(name string) (uint32, bool) {
-	g, err := user.LookupGroup(name)
-	if err != nil {
-		return 0, false
-	}
-	n, err := strconv.ParseUint(g.Gid, 10, 32)
-	return uint32(n), err == nil
+	id, err := nss.Host.GID(context.Background(), name)
+	return id, err == nil
 }
 
 // remember is an Env that asks the resolver once per question, so that a second
@@ -141,10 +141,16 @@ type remember struct {
 	addrs    []netip.Addr
 	addrsErr error
 	haveIfs  bool
-	resolved map[string]answer
+	resolved map[question]answer
 	names    map[netip.Addr][]string
 	files    map[string]fileAnswer
+	// sealed makes new name lookups fail, because the caller is now the event loop.
+	sealed bool
 }
+
+type question struct{ family, name string }
+
+var errNotResolved = errors.New("name was not resolved")
 
 type answer struct {
 	addrs []netip.Addr
@@ -161,7 +167,7 @@ func newRemember(e Env) *remember {
 		return r
 	}
 	return &remember{
-		Env: e, resolved: make(map[string]answer), names: make(map[netip.Addr][]string),
+		Env: e, resolved: make(map[question]answer), names: make(map[netip.Addr][]string),
 		files: make(map[string]fileAnswer),
 	}
 }
@@ -182,18 +188,28 @@ func (r *remember) InterfaceAddrs() ([]netip.Addr, error) {
 	return r.addrs, r.addrsErr
 }
 
-func (r *remember) Resolve(name string) ([]netip.Addr, error) {
-	a, ok := r.resolved[name]
-	if !ok {
+func (r *remember) Resolve(name string) ([]netip.Addr, error) { return r.resolveFamily("ip", name) }
+
+func (r *remember) resolveFamily(family, name string) ([]netip.Addr, error) {
+	q := question{family, name}
+	a, known := r.resolved[q]
+	byFamily, ok := r.Env.(familyResolver)
+	switch {
+	case known:
+	case r.sealed || family != "ip" && !ok:
+		a.err = errNotResolved
+	case family == "ip":
 		a.addrs, a.err = r.Env.Resolve(name)
-		r.resolved[name] = a
+	default:
+		a.addrs, a.err = byFamily.resolveFamily(family, name)
 	}
+	r.resolved[q] = a
 	return a.addrs, a.err
 }
 
 func (r *remember) Names(addr netip.Addr) []string {
 	n, ok := r.names[addr]
-	if !ok {
+	if !ok && !r.sealed {
 		n = r.Env.Names(addr)
 		r.names[addr] = n
 	}

@@ -69,7 +69,12 @@ func searchLocal(m *icmap.Map, env Env) (int, bool) {
 	}
 	// Numeric addresses first: they cost nothing, and an entry can only match
 	// one of both.
-	for _, a := range local {
+	zoned := local
+	local = make([]netip.Addr, len(zoned))
+	for i, a := range zoned {
+		local[i] = a.WithZone("")
+	}
+	for _, a := range slices.Concat(zoned, local) {
 		if pos, ok := byName(m, a.String(), false); ok {
 			return pos, true
 		}
@@ -107,7 +112,7 @@ func searchLocal(m *icmap.Map, env Env) (int, bool) {
 			continue
 		}
 		for _, a := range list {
-			if slices.Contains(local, a) {
+			if slices.Contains(local, a.WithZone("")) {
 				return pos, true
 			}
 		}

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -32,17 +33,15 @@ func Prepare(read ReadFunc, path string, env Env) *Candidate {
 		_, _ = Read(scratch, c.env, nil)
 	}
 	_, _ = findLocal(scratch, c.env)
-	for key := range c.m.All("nodelist.node.") {
-		if _, word, ok := nodeKey(key); ok {
-			if _, ok := ringAddr(word); ok {
-				if s, err := c.m.GetString(key); err == nil {
-					for _, v := range []string{"ipv4", "ipv6"} {
-						_, _ = resolve(c.env, s, v)
-					}
-				}
+	for key := range c.m.All("") {
+		_, word, _ := nodeKey(key)
+		if _, ok := ringAddr(word); ok || strings.HasPrefix(key, "totem.interface.") && strings.Contains(key, ".member.") {
+			if s, err := c.m.GetString(key); err == nil {
+				_, _ = resolve(c.env, s, "ipv6-4")
 			}
 		}
 	}
+	c.env.sealed = true
 	return c
 }
 
@@ -178,7 +177,7 @@ func (c *Config) sameAddresses(old *Config, log logsys.Logger) error {
 			was[m.NodeID] = m
 		}
 		for _, m := range a.Members {
-			if o, ok := was[m.NodeID]; ok && o.Addr != m.Addr {
+			if o, ok := was[m.NodeID]; ok && o.Addr.WithZone("") != m.Addr.WithZone("") {
 				log.Errorf("new config has different address for link %d (addr changed from %s to %s). Internal value was NOT changed.",
 					i, o.Addr, m.Addr)
 				changed = true

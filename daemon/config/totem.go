@@ -193,7 +193,7 @@ func resolve(env Env, name, ipVersion string) (netip.Addr, bool) {
 	var list []netip.Addr
 	if a, err := netip.ParseAddr(name); err == nil {
 		list = []netip.Addr{a.Unmap()}
-	} else if list, err = env.Resolve(name); err != nil {
+	} else if list, err = lookupHost(env, name, ipVersion); err != nil {
 		return netip.Addr{}, false
 	}
 	var v4, v6 netip.Addr
@@ -219,6 +219,20 @@ func resolve(env Env, name, ipVersion string) (netip.Addr, bool) {
 		}
 	}
 	return netip.Addr{}, false
+}
+
+// lookupHost resolves a name. If the result lacks the family that ip_version requires, it asks for that family alone.
+func lookupHost(env Env, name, ipVersion string) ([]netip.Addr, error) {
+	list, err := env.Resolve(name)
+	if r, ok := env.(familyResolver); ok && err == nil {
+		switch {
+		case ipVersion == "ipv4" && !slices.ContainsFunc(list, netip.Addr.Is4):
+			return r.resolveFamily("ip4", name)
+		case ipVersion == "ipv6" && !slices.ContainsFunc(list, netip.Addr.Is6):
+			return r.resolveFamily("ip6", name)
+		}
+	}
+	return list, err
 }
 
 // nodeKey splits nodelist.node.POS.WORD.

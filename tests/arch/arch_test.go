@@ -26,7 +26,7 @@ var layers = []struct {
 	paths []string
 	among bool // packages of this line may import each other
 }{
-	{paths: []string{"lcr", "daemon/handover"}},
+	{paths: []string{"internal", "lcr", "daemon/handover"}},
 	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi"}},
 	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal"}, among: true},
 	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc"}},
@@ -316,7 +316,9 @@ func TestFileLength(t *testing.T) {
 
 // topLevel is the closed list of entries of the root.
 var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "Makefile", "go.mod", "go.sum",
-	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE"}
+	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE",
+	"internal", // private packages that both the daemon and the tools import
+}
 
 func TestTopLevel(t *testing.T) {
 	var entries []fs.DirEntry

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"net"
 	"os"
 	"os/signal"
 	"syscall"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/exporter"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 )
@@ -51,7 +51,7 @@ func run(c *cli.Context) error {
 	}
 	ctx, stop := signal.NotifyContext(c.Context, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	l, err := net.Listen("tcp", c.String("listen"))
+	l, err := nss.Host.ListenTCP(ctx, c.String("listen"))
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package notifyd
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"strconv"
@@ -8,6 +9,8 @@ import (
 	"time"
 
 	"github.com/gosnmp/gosnmp"
+
+	"github.com/corosync-go/corosync/internal/nss"
 )
 
 // Names in the MIB (packaging/etc/COROSYNC-MIB.txt).
@@ -41,14 +44,15 @@ type snmpSink struct {
 	log     *logger
 	now     func() time.Time
 	session *gosnmp.GoSNMP
+	host    string // of the manager
 	open    bool
 	bad     error // the manager cannot be one
 }
 
 func newSNMP(manager, community string, log *logger, now func() time.Time) *snmpSink {
 	network, host, port, err := managerAddr(manager)
-	return &snmpSink{log: log, now: now, bad: err, session: &gosnmp.GoSNMP{
-		Target: host, Port: port, Transport: network, Community: community, Version: gosnmp.Version2c, Timeout: 2 * time.Second,
+	return &snmpSink{log: log, now: now, bad: err, host: host, session: &gosnmp.GoSNMP{
+		Port: port, Transport: network, Community: community, Version: gosnmp.Version2c, Timeout: 2 * time.Second,
 		// A manager that does not listen is no error: traps are sent into the dark.
 		UseUnconnectedUDPSocket: strings.HasPrefix(network, "udp"),
 		MaxOids:                 gosnmp.MaxOids,
@@ -84,6 +88,13 @@ func managerAddr(s string) (network, host string, port uint16, err error) {
 	return network, host, port, nil
 }
 
+func (s *snmpSink) connect() (err error) {
+	if s.session.Target, err = nss.Host.Numeric(context.Background(), s.session.Transport, s.host); err != nil {
+		return err
+	}
+	return s.session.Connect()
+}
+
 func (s *snmpSink) close() {
 	if s.open {
 		_ = s.session.Close() // the process is ending
@@ -95,7 +106,7 @@ func (s *snmpSink) close() {
 func (s *snmpSink) trap(oid string, fields ...gosnmp.SnmpPDU) {
 	err := s.bad
 	if err == nil && !s.open {
-		err = s.session.Connect()
+		err = s.connect()
 	}
 	if err != nil {
 		s.log.noticef("Failed to init SNMP session. %s", err)

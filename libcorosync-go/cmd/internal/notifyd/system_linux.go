@@ -2,7 +2,6 @@ package notifyd
 
 import (
 	"log/syslog"
-	"net"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -11,6 +10,8 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/daemon"
+
+	"github.com/corosync-go/corosync/internal/nss"
 )
 
 // detachedEnv marks the second process.
@@ -26,7 +27,7 @@ func Host() System {
 		Stop:       stop,
 		Ready:      func() { _, _ = daemon.SdNotify(false, daemon.SdNotifyReady) }, // nobody asked, or nobody listens
 		Hostname:   os.Hostname,
-		LookupAddr: net.DefaultResolver.LookupAddr,
+		LookupAddr: nss.Host.LookupAddr,
 		Now:        time.Now,
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
@@ -230,5 +231,5 @@ func (r *run) hostName(ctx context.Context, a netip.Addr) string {
 }
 
 func lookup(ctx context.Context, addr string) ([]string, error) {
-	return net.DefaultResolver.LookupAddr(ctx, addr)
+	return nss.Host.LookupAddr(ctx, addr)
 }

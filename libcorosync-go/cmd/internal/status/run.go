@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os/signal"
 	"strings"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
@@ -158,7 +158,7 @@ func (r *runner) stream(ctx context.Context) error {
 
 // web serves the page until the program is ended.
 func (r *runner) web(ctx context.Context, address string) error {
-	l, err := net.Listen("tcp", address)
+	l, err := nss.Host.ListenTCP(ctx, address)
 	if err != nil {
 		return err
 	}
