@@ -114,7 +114,8 @@ func setUp(fd int, v4 bool, o *net.Options) error {
 		}
 	}
 	if o.FreeBind {
-		if err := setIP(fd, v4, unix.IP_FREEBIND, unix.IPV6_FREEBIND, 1); err != nil {
+		// IP_FREEBIND applies to both families; IPV6_FREEBIND needs Linux 4.15.
+		if err := unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_FREEBIND, 1); err != nil {
 			return fmt.Errorf("allow an address that is not there yet: %w", err)
 		}
 	}
