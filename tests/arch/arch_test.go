@@ -315,7 +315,7 @@ func TestFileLength(t *testing.T) {
 }
 
 // topLevel is the closed list of entries of the root.
-var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "Makefile", "go.mod", "go.sum",
+var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "docs", "Makefile", "go.mod", "go.sum",
 	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE",
 	"internal", // private packages that both the daemon and the tools import
 }

@@ -1,0 +1,124 @@
+//go:build linux
+
+package vm
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// accelerator is "kvm" or "tcg", or empty until selectAccelerator has run.
+var accelerator = os.Getenv("COROSYNC_VM_ACCEL")
+
+// selectAccelerator tries to boot a guest with KVM. The presence of /dev/kvm proves little: under some
+// kinds of nested virtualization a stock kernel hangs, or is slower than under emulation.
+func selectAccelerator(t *testing.T) {
+	switch accelerator {
+	case "kvm", "tcg":
+		return
+	case "":
+	default:
+		t.Fatalf("COROSYNC_VM_ACCEL is %q, want kvm or tcg", accelerator)
+	}
+	const limit = 20 * time.Second
+	g := newCluster(t, 1)[0]
+	g.powerOn(t, "kvm")
+	defer g.cutPower()
+	poll(limit, func() bool { return g.has("ready") || g.isOff() })
+	if g.has("ready") {
+		accelerator = "kvm"
+		t.Log("using KVM")
+	} else {
+		accelerator = "tcg"
+		t.Logf("using software emulation: no guest booted with KVM within %v %s", limit, tail(g.read(t, "qemu.log"), 1))
+	}
+}
+
+// powerOn starts QEMU without waiting for the boot.
+func (g *guest) powerOn(t *testing.T, accel string) {
+	must(t, os.RemoveAll(g.path("ready")))
+	port, err := g.network.newPort()
+	must(t, err)
+	defer func() { _ = port.Close() }()
+	log, err := os.Create(g.path("qemu.log"))
+	must(t, err)
+	defer func() { _ = log.Close() }()
+
+	cmd := exec.Command(qemu, g.qemuArguments(accel)...)
+	cmd.Stderr = log
+	cmd.ExtraFiles = []*os.File{port}
+	// With autogroup scheduling, a separate session gives each guest its own share of a busy host.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
+	g.jobs, err = cmd.StdinPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	off := make(chan struct{})
+	g.process, g.off = cmd.Process, off
+	go func() {
+		_ = cmd.Wait() // the logs show why QEMU exited
+		close(off)
+	}()
+}
+
+func (g *guest) qemuArguments(accel string) []string {
+	kernelArguments := []string{
+		"console=ttyS0 loglevel=5 panic=-1 net.ifnames=0 modules_load=virtio_rng,virtio_net",
+		// The host may deschedule a guest at any time.
+		"no_timer_check tsc=reliable nosoftlockup systemd.default_timeout_start_sec=600",
+		// These speed up emulation. With fixed addresses, QEMU translates each library only once.
+		"norandmaps mitigations=off cryptomgr.notests init_on_alloc=0 lsm=yama audit=0",
+		fmt.Sprintf("systemd.unit=agent.service systemd.show_status=error systemd.hostname=%s systemd.machine_id=%032x", g, g.id),
+	}
+	args := []string{
+		"-accel", accel, "-smp", "1", "-m", "1G", "-nodefaults", "-display", "none", "-no-reboot",
+		"-kernel", g.image.kernel, "-initrd", g.image.initrd, "-append", strings.Join(kernelArguments, " "),
+		"-device", "virtio-rng-pci",
+		"-netdev", "tap,id=net,fd=3", "-device", fmt.Sprintf("virtio-net-pci,netdev=net,romfile=,mac=52:54:00:00:00:%02x", g.id),
+		"-virtfs", "local,mount_tag=host,security_model=none,path=" + g.dir,
+		"-chardev", "file,id=console,append=on,path=" + g.path("console.log"), "-serial", "chardev:console",
+		"-chardev", "stdio,id=jobs", "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=jobs,name=jobs",
+		// Completed writes must survive the death of QEMU, but not that of the host.
+		"-drive", "if=virtio,format=qcow2,cache=writethrough,cache.no-flush=on,file=" + g.rootDisk,
+	}
+	for _, disk := range g.sharedDisks {
+		args = append(args, "-drive", "if=virtio,format=raw,cache=unsafe,file.locking=off,file="+disk)
+	}
+	if accel == "kvm" {
+		args = append(args, "-cpu", "host")
+	}
+	return args
+}
+
+// cutPower stops the guest at once. Its disks remain.
+func (g *guest) cutPower() {
+	if g.process != nil {
+		_ = g.process.Kill() // fails only if the guest is already off
+		<-g.off
+	}
+}
+
+// isOff reports whether QEMU has exited, which it also does when the guest resets itself.
+func (g *guest) isOff() bool {
+	select {
+	case <-g.off:
+		return true
+	default:
+		return false
+	}
+}
+
+// awaitReset waits until the guest resets itself, and checks that the kernel has printed the given cause.
+func (g *guest) awaitReset(t *testing.T, limit time.Duration, cause string) {
+	t.Helper()
+	if !poll(limit, g.isOff) {
+		t.Fatalf("%s did not reset within %v", g, limit)
+	}
+	if !strings.Contains(g.read(t, "console.log"), cause) {
+		t.Fatalf("%s is off, but its console does not show %q", g, cause)
+	}
+}
