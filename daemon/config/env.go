@@ -13,7 +13,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	"github.com/corosync-go/corosync/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/lookup"
 )
 
 // Env is the machine as this package needs it. Its methods may block.
@@ -77,12 +77,12 @@ func (OS) InterfaceAddrs() ([]netip.Addr, error) {
 func (o OS) Resolve(name string) ([]netip.Addr, error) { return o.resolveFamily("ip", name) }
 
 func (OS) resolveFamily(family, name string) ([]netip.Addr, error) {
-	return nss.Host.LookupNetIP(context.Background(), family, name)
+	return lookup.Host(context.Background(), family, name)
 }
 
 // Names implements Env.
 func (OS) Names(addr netip.Addr) []string {
-	names, err := nss.Host.LookupAddr(context.Background(), addr.String())
+	names, err := lookup.Names(context.Background(), addr)
 	if err != nil {
 		return nil
 	}
@@ -121,13 +121,13 @@ func (OS) ReadDir(dir string) []string {
 
 // UID implements Env.
 func (OS) UID(name string) (uint32, bool) {
-	id, err := nss.Host.UID(context.Background(), name)
+	id, err := lookup.UID(context.Background(), name)
 	return id, err == nil
 }
 
 // GID implements Env.
 func (OS) GID(name string) (uint32, bool) {
-	id, err := nss.Host.GID(context.Background(), name)
+	id, err := lookup.GID(context.Background(), name)
 	return id, err == nil
 }
 

@@ -26,10 +26,10 @@ var layers = []struct {
 	paths []string
 	among bool // packages of this line may import each other
 }{
-	{paths: []string{"internal", "lcr", "daemon/handover"}},
+	{paths: []string{"lcr", "daemon/handover"}},
 	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi"}},
 	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal"}, among: true},
-	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc"}},
+	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc", "libcorosync-go/lookup"}},
 	{paths: []string{"libcorosync-go/conn"}},
 	{paths: []string{"libcorosync-go/internal/call"}}, // what the service packages share
 	{paths: []string{"libcorosync-go/internal/ais"}},  // and those of the SA Forum
@@ -317,7 +317,6 @@ func TestFileLength(t *testing.T) {
 // topLevel is the closed list of entries of the root.
 var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "docs", "Makefile", "go.mod", "go.sum",
 	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE",
-	"internal", // private packages that both the daemon and the tools import
 }
 
 func TestTopLevel(t *testing.T) {

@@ -44,6 +44,7 @@ func TestAddressPlacement(t *testing.T) {
 		{"zone name", "fe80::1%eth1", on("fe80::1/64", eth, jumbo), active(v6, jumbo, 9000)},
 		{"zone index", "fe80::1%5", on("fe80::1/64", eth, jumbo), active(v6, jumbo, 9000)},
 		{"zone without the address", "fe80::1%eth1", on("fe80::1/64", eth), net.State{}},
+		{"zone of no interface", "fe80::1%ens9", on("fe80::1/64", jumbo), active(v6, jumbo, 9000)},
 		{"no zone", "fe80::1", on("fe80::1/64", jumbo, unplugged), active(v6, unplugged, 1500)},
 		{"tentative", "fe80::1", []addrInfo{{netip.PrefixFrom(v6, 64), eth, true}}, net.State{Addr: v6, Index: eth, MTU: 1500}},
 	} {

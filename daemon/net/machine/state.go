@@ -76,9 +76,12 @@ func (h *snapshot) inZone(bind netip.Addr) []addrInfo {
 	if zone == "" || !net.Scoped(bind) {
 		return h.addrs
 	}
-	return slices.DeleteFunc(slices.Clone(h.addrs), func(a addrInfo) bool {
-		return zone != strconv.Itoa(a.index) && !slices.Contains(h.links[a.index].names, zone)
-	})
+	for index, l := range h.links {
+		if zone == strconv.Itoa(index) || slices.Contains(l.names, zone) {
+			return slices.DeleteFunc(slices.Clone(h.addrs), func(a addrInfo) bool { return a.index != index })
+		}
+	}
+	return h.addrs // upstream ignores zones, so a working configuration may have one that names no interface
 }
 
 // assigned returns the state of an address that any number of interfaces may have.

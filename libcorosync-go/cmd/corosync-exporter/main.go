@@ -12,9 +12,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/exporter"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 )
 
 func main() {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gosnmp/gosnmp"
 
-	"github.com/corosync-go/corosync/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 )
 
 // Names in the MIB (packaging/etc/COROSYNC-MIB.txt).

@@ -11,7 +11,7 @@ import (
 
 	"github.com/coreos/go-systemd/v22/daemon"
 
-	"github.com/corosync-go/corosync/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 )
 
 // detachedEnv marks the second process.

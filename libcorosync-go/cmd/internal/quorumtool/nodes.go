@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/corosync-go/corosync/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 )
 
