@@ -231,7 +231,7 @@ func runBinary(bin, mutant string, env []string, args ...string) string {
 // hunt says how a mutant was found; "" if it survives.
 func (m *codeMutant) hunt(t *testing.T, bin string) string {
 	if m.by != "" {
-		out := runBinary(bin, m.name, nil, "-test.run", "^"+m.by+"$")
+		out := runBinary(bin, m.name, nil, "-test.failfast", "-test.run", "^"+m.by+"$")
 		_, rest, failed := strings.Cut(out, "--- FAIL: "+m.by)
 		if !failed {
 			if !strings.HasPrefix(out, "PASS") {
