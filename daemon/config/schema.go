@@ -174,7 +174,7 @@ var Schema = []Key{
 	{Name: "system.qb_ipc_type", Type: str, Default: "native", Reload: Fixed, Values: []string{"native", "shm", "socket"},
 		Refusal: "Invalid system.qb_ipc_type", Help: "how clients exchange messages with the daemon"},
 	{Name: "system.sched_rr", Type: str, Default: "yes", Reload: Fixed, Values: yesNo,
-		Refusal: "Invalid system.sched_rr value", Help: "round robin realtime scheduling of the main thread"},
+		Refusal: "Invalid system.sched_rr value", Help: "round robin realtime scheduling of all threads"},
 	{Name: "system.priority", Type: str, Default: "0 (max where sched_rr failed)", Reload: Fixed, Help: "nice value: max, min or a number"},
 	{Name: "system.move_to_root_cgroup", Type: str, Default: "auto", Reload: Fixed, Values: []string{"yes", "no", "auto"},
 		Refusal: "Invalid system.move_to_root_cgroup", Help: "auto: where realtime scheduling fails otherwise"},
