@@ -50,6 +50,9 @@ type conn struct {
 
 	lastAsked uint64 // Server.asked at the last request
 
+	unanswered int  `handover:"-"` // requests since the last response or event
+	coalescing bool `handover:"-"` // in Server.coalescer
+
 	procname                 string
 	sent                     uint32 // events since the queue was last empty
 	invalid, overload, drops uint64
@@ -81,6 +84,9 @@ func (c *conn) Close() {
 func (c *conn) ready(events uint32) {
 	if c.isClosing {
 		return
+	}
+	if events&loop.HungUp != 0 && c.coalescing {
+		events |= loop.Readable // requests may have come before the hang-up
 	}
 	if events&loop.Writable != 0 {
 		c.flush()
@@ -132,6 +138,8 @@ func (c *conn) serve() {
 		}
 	case c.later, c.word != service.FlowOpen:
 		c.server.pause(c)
+	case n > 0 && n < limit && c.unanswered >= streamRequests:
+		c.server.coalescer.hold(c, c.server.cfg.Loop.Now())
 	}
 }
 
@@ -150,6 +158,7 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 	if c.coro != nil && c.throttled && c.tooMuch(req) {
 		return qbipc.Stop
 	}
+	c.unanswered++
 	switch c.server.cfg.Router.Request(c.e.s, c, req) {
 	case service.Later:
 		c.later = true
@@ -178,6 +187,7 @@ func (c *conn) Reply(parts ...[]byte) {
 	if c.isClosing {
 		return
 	}
+	c.unanswered = 0
 	switch err := c.link.Respond(parts...); {
 	case err == nil:
 	case isTemporary(err), errors.Is(err, unix.EMSGSIZE):
@@ -198,6 +208,7 @@ func (c *conn) event(parts [][]byte, wake bool) {
 	if c.isClosing {
 		return
 	}
+	c.unanswered = 0
 	if c.out.count > 0 {
 		c.enqueue(parts)
 		return
@@ -395,7 +406,7 @@ func (c *conn) updateFlow() {
 // updateEvents polls for the events that can be handled now. A hang-up is always reported.
 func (c *conn) updateEvents() {
 	var m uint32
-	if !c.paused {
+	if !c.paused && !c.coalescing {
 		m |= loop.Readable
 	}
 	if c.link.WantWrite() {

@@ -93,6 +93,8 @@ type Server struct {
 
 	blocks pool // memory of queues
 
+	coalescer coalescer
+
 	pipelining bool   // see Pipelining
 	asked      uint64 // calls of Pipelining
 
@@ -128,6 +130,7 @@ func New(cfg Config) *Server {
 	s := &Server{cfg: cfg, log: cfg.Log, limit: processLimits(), queueWait: retryFirst, asked: 1}
 	s.queueTimer = cfg.Loop.NewAlarm(func() { s.flushQueues(true) })
 	s.crowdTimer = cfg.Loop.NewAlarm(s.expire)
+	s.coalescer.alarm = cfg.Loop.NewAlarm(s.coalescer.release)
 	cfg.Loop.OnTurnEnd(s.turnEnd)
 	return s
 }
@@ -202,6 +205,7 @@ func (s *Server) Close() {
 	}
 	s.queueTimer.Stop()
 	s.crowdTimer.Stop()
+	s.coalescer.alarm.Stop()
 }
 
 // Pipelining reports whether a client has made more than one request since the last call.

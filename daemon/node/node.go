@@ -145,7 +145,7 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	var err error
 	n.driver, err = driver.New(driver.Config{
 		SRP: n.protocol(c), Members: members(c), Loop: env.Turns, Transport: n.wire(), Store: env.Store, Rand: env.Rand,
-		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Egress: n.egress,
+		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Streaming: n.streaming, Egress: n.egress,
 	}, ringHandler{n})
 	if err != nil {
 		return nil, err
@@ -225,6 +225,8 @@ func (n *Node) wire() transport.Transport {
 func (n *Node) pipelining() bool {
 	return n.ipc != nil && n.ipc.Pipelining() || n.env.Buggify != nil && n.env.Buggify("clients pipeline")
 }
+
+func (n *Node) streaming() bool { return n.ipc != nil && n.ipc.Streaming() }
 
 func (n *Node) newRouter() {
 	rc := service.Config{

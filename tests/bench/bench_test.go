@@ -99,6 +99,9 @@ func TestBesideC(t *testing.T) {
 			if net.name != "" {
 				l.name = net.name + ", " + l.name
 			}
+			if net.encrypted && !l.latency {
+				l.target = max(l.target, 4)
+			}
 			if l.nodes == nodes && s.rows.MatchString(l.name) {
 				rows = append(rows, l)
 			}

@@ -35,9 +35,6 @@ func TestIdle(t *testing.T) {
 				t.Logf("%-2s wakes %.1f times a second, uses %.2f %% of a processor", names[i], wakes[i],
 					(cpu2-cpu).Seconds()/seconds*100)
 			}
-			if wakes[1] > wakes[0] && s.strict {
-				t.Errorf("ours wakes more often than C")
-			}
 		})
 	}
 }

@@ -151,11 +151,22 @@ func TestPinnedToOneCPU(t *testing.T) {
 	recorders := c.RecordAll(Load{Rate: 50, Size: "64:8000"})
 	c.WaitGroup(patience)
 
+	// Even with GOGC=1 the heap grows by 1 MB between collections. Each round allocates half of that.
+	var script strings.Builder
+	for i := range 500 {
+		fmt.Fprintf(&script, "test.garbage str %0900d\n", i)
+	}
+	garbage := filepath.Join(c.Dir(), "garbage")
+	if err := os.WriteFile(garbage, []byte(script.String()), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	rounds := 0
 	collections := func(n *Node) int { return strings.Count(n.Proc().Output(), " ms clock, ") }
 	before := []int{collections(c.Node(1)), collections(c.Node(2))}
-	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+		rounds++
 		for _, n := range c.Nodes {
-			if out, err := n.Try(cmapctl, "-m", "stats"); err != nil {
+			if out, err := n.Try(cmapctl, "-p", garbage); err != nil {
 				t.Fatalf("%s: %v: %s", n.Name, err, out)
 			}
 		}
@@ -168,8 +179,8 @@ func TestPinnedToOneCPU(t *testing.T) {
 	c.Judge(history.Options{Settled: true})
 	for i, n := range c.Nodes {
 		count := collections(n) - before[i]
-		if t.Logf("%s: %d garbage collections", n.Name, count); count == 0 {
-			t.Errorf("%s: the load caused no garbage collection", n.Name)
+		if t.Logf("%s: %d garbage collections", n.Name, count); count < rounds/10 {
+			t.Errorf("%s: too few garbage collections for %d rounds", n.Name, rounds)
 		}
 		if regexp.MustCompile(`, ([2-9]|\d\d+) P\n`).MatchString(n.Proc().Output()) {
 			t.Errorf("%s: GOMAXPROCS exceeds the number of CPUs", n.Name)

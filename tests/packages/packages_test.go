@@ -313,7 +313,7 @@ func hardened(t *testing.T, s *system) {
 		t.Errorf("the watchdog was not told that the daemon ends:\n%s", out)
 	}
 	exposure := regexp.MustCompile(`([0-9.]+) \w+`).FindStringSubmatch(s.run("systemd-analyze --no-pager security corosync.service | grep Overall"))
-	if v, err := strconv.ParseFloat(exposure[1], 64); err != nil || v > 4.5 {
+	if v, err := strconv.ParseFloat(exposure[1], 64); err != nil || v > 4.4 {
 		t.Errorf("systemd-analyze security: %s", exposure)
 	}
 	t.Logf("systemd-analyze security: %s", exposure[0])

@@ -50,6 +50,8 @@ type Config struct {
 	Log  logsys.Logger
 	// Pipelining, optional, tells whether clients have sent several messages in a row since it was asked last.
 	Pipelining func() bool
+	// Streaming, optional, reports whether a client is in the middle of a longer series of requests.
+	Streaming func() bool
 	// Fatal is called when the node cannot go on: the ring id cannot be stored, the network cannot be set up. The
 	// process is expected to end. After it nothing is executed any more.
 	Fatal func(error)

@@ -12,6 +12,9 @@ import (
 // other here and the visit has room for more than is queued. Far below all timers of the protocol.
 const busyRotation = 150 * time.Microsecond
 
+// streamRotation bounds the time from one visit to the next while the token waits for a streaming client.
+const streamRotation = time.Millisecond
+
 // linger keeps a token that comes back early.
 //
 // A rotation costs every node a few system calls, however little the token brings. With small messages the ring turns so
@@ -32,7 +35,7 @@ type linger struct {
 }
 
 func (d *Driver) initLinger() {
-	d.linger.alarm = d.cfg.Loop.NewAlarm(d.release)
+	d.linger.alarm = d.cfg.Loop.NewAlarm(d.lingerExpired)
 	d.linger.fn = d.release
 }
 
@@ -53,7 +56,7 @@ func (d *Driver) keep(frames [][]byte) bool {
 	if !d.cfg.Pipelining() {
 		until = d.linger.rhythm.next(now, d.pg.Idle())
 	}
-	if now >= until {
+	if until = max(until, d.streamDeadline(now)); now >= until {
 		d.linger.visit = now
 		return false
 	}
@@ -61,6 +64,22 @@ func (d *Driver) keep(frames [][]byte) bool {
 	d.linger.kept = true
 	d.linger.alarm.Set(until)
 	return true
+}
+
+// streamDeadline returns when to check again whether a client is still streaming. It is not after now if the token should leave.
+func (d *Driver) streamDeadline(now clock.Instant) clock.Instant {
+	if d.cfg.Streaming == nil || !d.cfg.Streaming() {
+		return 0
+	}
+	return min(now.Add(busyRotation), d.linger.visit.Add(streamRotation))
+}
+
+func (d *Driver) lingerExpired() {
+	if until := d.streamDeadline(d.now()); until > d.now() {
+		d.linger.alarm.Set(until)
+		return
+	}
+	d.release()
 }
 
 // release hands the token that was kept to the machine.

@@ -166,3 +166,21 @@ func TestRhythmOfSafeMessages(t *testing.T) {
 		t.Errorf("the token waits for %v", until.Sub(now))
 	}
 }
+
+func TestTokenWaitsWhileAClientStreams(t *testing.T) {
+	r, token, _ := lingering(t)
+	streaming := true
+	r.d.cfg.Streaming = func() bool { return streaming }
+	r.handle.Receive(frames(token))
+	r.w.RunFor(streamRotation - time.Microsecond)
+	r.expect()
+	r.w.RunFor(2 * time.Microsecond)
+	r.expect("in: step " + token)
+
+	r.handle.Receive(frames(token))
+	r.w.RunFor(2 * busyRotation)
+	r.expect()
+	streaming = false
+	r.w.RunFor(busyRotation)
+	r.expect("in: step " + token)
+}
