@@ -6,6 +6,7 @@ import (
 	"runtime"
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
+	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/openais"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
@@ -23,7 +24,10 @@ const ballastBytes = 16 << 20
 
 // runNative runs a service of openais that this program has in itself.
 func runNative(ctx context.Context, set Settings, number int) error {
-	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), processors))
+	// Real-time threads must not outnumber the CPUs; see docs/scheduling.md.
+	if attr, err := unix.SchedGetAttr(0, 0); err == nil && attr.Priority == 0 {
+		runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), processors))
+	}
 	ballast = make([]byte, ballastBytes)
 	life, end := context.WithCancelCause(ctx)
 	defer end(nil)
