@@ -8,8 +8,8 @@ import (
 
 const (
 	// gcPercent keeps the heap small after a burst. The event loop hardly allocates, so collections
-	// are rare even at this setting.
-	gcPercent = 25
+	// are rare even at this setting, and buffers without pointers make them short.
+	gcPercent = 10
 
 	// maxProcs keeps the garbage collector from occupying every CPU of a large host at real-time
 	// priority. It only ever lowers GOMAXPROCS: with more running threads than CPUs, one that
