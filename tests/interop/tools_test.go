@@ -423,6 +423,10 @@ func TestToolOptions(t *testing.T) {
 
 func TestToolsKnet(t *testing.T) {
 	c := newComparison(t, netns.Options{Nodes: 3, Links: 2, Transport: netns.Knet})
+	// If only some addresses resolve, as with nss-myhostname, upstream's quorumtool prints the previous node's name for the others.
+	for _, n := range c.Nodes {
+		n.Exec("sh", "-c", "echo 'hosts: files dns' >/run/nsswitch.conf && mount --bind /run/nsswitch.conf /etc/nsswitch.conf")
+	}
 	c.Start()
 	c.WaitRing(formTimeout)
 	c.spawnClient(1, "groups1", "attrd", "we\\ird \tname\xff", "two")
