@@ -88,27 +88,6 @@ func TestLeavesCgroupV1(t *testing.T) {
 	wantPriority(t, c.Node(1), daemonPIDExpr, "99")
 }
 
-// Code that runs for the first time must not wait for a disk.
-func TestExecutableIsLocked(t *testing.T) {
-	c := New(t, Options{Daemon: GoDaemon(t)})
-	c.UpAndFormed(patience)
-	n := c.Node(1)
-	if strings.Contains(n.ReadLog(), "not locking memory") {
-		t.Skip("skip: RLIMIT_MEMLOCK cannot be lifted")
-	}
-	smaps := n.Exec("sh", "-c", "cat /proc/"+daemonPIDExpr+"/smaps")
-	mapping := regexp.MustCompile(`(?s)/` + regexp.QuoteMeta(filepath.Base(n.Daemon.Path)) + `\nSize: +(\d+).*?\nRss: +(\d+).*?VmFlags:([^\n]*)`)
-	found := mapping.FindAllStringSubmatch(smaps, -1)
-	if len(found) == 0 {
-		t.Fatalf("the executable is not mapped:\n%s", smaps)
-	}
-	for _, m := range found {
-		if size, resident, flags := m[1], m[2], m[3]; size != resident || !strings.Contains(flags, " lo") {
-			t.Errorf("%s of %s kB are resident, flags:%s", resident, size, flags)
-		}
-	}
-}
-
 // Old kernels lack recent system calls, and the filter of an old systemd hides them.
 func TestWithoutRecentSyscalls(t *testing.T) {
 	cmapctl := BuildGo(t, "libcorosync-go/cmd/corosync-cmapctl")

@@ -18,9 +18,13 @@ var ErrMemoryLimit = errors.New("RLIMIT_MEMLOCK cannot be lifted")
 // The executable is read and locked completely. Anonymous and shared memory is locked on first
 // use, which needs no I/O: the runtime and the IPC buffers map far more than they use.
 func LockMemory() error {
-	if err := unix.Setrlimit(unix.RLIMIT_MEMLOCK, &unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}); err != nil && !exemptFromLimit() {
+	if err := unix.Setrlimit(unix.RLIMIT_MEMLOCK, &unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}); err != nil {
 		return fmt.Errorf("%w: %w", ErrMemoryLimit, err)
 	}
+	return lockAll()
+}
+
+func lockAll() error {
 	err := unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE | unix.MCL_ONFAULT)
 	if err == unix.EINVAL { // before Linux 4.4
 		return unix.Mlockall(unix.MCL_CURRENT | unix.MCL_FUTURE)
@@ -29,17 +33,6 @@ func LockMemory() error {
 		return err
 	}
 	return lockFileMappings()
-}
-
-// exemptFromLimit reports whether CAP_IPC_LOCK overrides the limit. The capability sets do not
-// tell, because it has no effect in a user namespace. With a limit of 0, mlock(2) does tell.
-func exemptFromLimit() bool {
-	var limit unix.Rlimit
-	if unix.Prlimit(0, unix.RLIMIT_MEMLOCK, nil, &limit) != nil || unix.Setrlimit(unix.RLIMIT_MEMLOCK, &unix.Rlimit{Max: limit.Max}) != nil {
-		return false
-	}
-	_, _, errno := unix.Syscall(unix.SYS_MLOCK, 0, 0, 0)
-	return unix.Setrlimit(unix.RLIMIT_MEMLOCK, &limit) == nil && errno == 0
 }
 
 // lockFileMappings reads and locks the private file mappings: code, constants and initialized data.
