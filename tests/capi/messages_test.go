@@ -257,21 +257,24 @@ func TestEvents(t *testing.T) {
 					}
 					return c.Flush() != nil
 				}
+				var out string
+				var err error
 				whileServed(t, talk.service, sockets, play, func() {
-					out, err := host(t, needLibraries(t), over("qb", prog, mode, strconv.Itoa(events))...)
-					lines, wanted := strings.Split(out, "\n"), strings.Split(want.String(), "\n")
-					if len(lines) < len(wanted) || err != nil {
-						t.Errorf("%v\n%s", err, out)
+					out, err = host(t, needLibraries(t), over("qb", prog, mode, strconv.Itoa(events))...)
+				})
+				// want is complete only when the server has finished.
+				lines, wanted := strings.Split(out, "\n"), strings.Split(want.String(), "\n")
+				if len(lines) < len(wanted) || err != nil {
+					t.Errorf("%v\n%s", err, out)
+					return
+				}
+				lines = lines[len(lines)-len(wanted):] // what it has said of its first requests comes before
+				for i, line := range lines {
+					if line != wanted[i] {
+						t.Errorf("line %d of %d: %.300s\nwant: %.300s", i, len(lines), line, wanted[i])
 						return
 					}
-					lines = lines[len(lines)-len(wanted):] // what it has said of its first requests comes before
-					for i, line := range lines {
-						if line != wanted[i] {
-							t.Errorf("line %d of %d: %.300s\nwant: %.300s", i, len(lines), line, wanted[i])
-							return
-						}
-					}
-				})
+				}
 				if good == 0 || bad == 0 && !sockets {
 					t.Error("not covered: good", good, "bad", bad)
 				}
