@@ -68,7 +68,6 @@ func (c addressLab) overlay(n *Node, name, text string) {
 func (c addressLab) upgrade(n *Node) {
 	c.t.Helper()
 	n.Exec(c.cfgtool, "--replace")
-	n.proc = nil // its exit is expected; the successor ends with the node
 }
 
 // requireRing checks that ring is unchanged and delivers messages, before and after a live upgrade of node 1.

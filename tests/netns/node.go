@@ -148,7 +148,7 @@ func (n *Node) Start() {
 	}
 	argv := append([]string{n.Daemon.Path}, args...)
 	n.c.logf("%s: %s (%s)", n.Name, strings.Join(argv, " "), n.Daemon.Name)
-	p, err := n.spawn("daemon", filepath.Join(n.dir, "log/daemon.out"), nil, nil, argv...)
+	p, err := n.spawn(daemonName, filepath.Join(n.dir, "log/daemon.out"), nil, nil, argv...)
 	if err != nil {
 		n.c.t.Fatalf("%s: %v", n.Name, err)
 	}
@@ -157,7 +157,7 @@ func (n *Node) Start() {
 	n.procs = append(n.procs, p)
 }
 
-// Proc is the daemon's process, nil before the first Start.
+// Proc is the daemon's process, nil before the first Start. It follows the daemon through live upgrades.
 func (n *Node) Proc() *Proc { return n.proc }
 
 // Running reports whether the daemon runs.

@@ -3,13 +3,14 @@
 package netns
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -26,8 +27,9 @@ type Proc struct {
 	pid  int       // of the program, as the hub sees it
 	done chan struct{}
 
-	mu    sync.Mutex
-	state *os.ProcessState
+	pidFile   string             // of a daemon that can be replaced, as the hub sees it
+	searching atomic.Bool        // one daemon has exited, and the next has not locked pidFile yet
+	status    syscall.WaitStatus // valid once done is closed
 }
 
 // spawn runs argv in the node with output appended to the file log.
@@ -48,6 +50,9 @@ func (n *Node) spawn(name, log string, stdin *os.File, env []string, argv ...str
 		return nil, err
 	}
 	p := &Proc{Name: name, Log: log, node: n, cmd: cmd, done: make(chan struct{})}
+	if name == daemonName && n.Daemon.Name != "c" {
+		p.pidFile = fmt.Sprintf("/proc/%d/root/run/corosync.pid", n.init.Process.Pid)
+	}
 	// nsenter forks to enter the pid namespace; the child may not be there yet.
 	deadline := time.Now().Add(5 * time.Second)
 	for p.pid == 0 && time.Now().Before(deadline) {
@@ -61,9 +66,8 @@ func (n *Node) spawn(name, log string, stdin *os.File, env []string, argv ...str
 	}
 	go func() {
 		_ = cmd.Wait() // the state tells all
-		p.mu.Lock()
-		p.state = cmd.ProcessState
-		p.mu.Unlock()
+		status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus)
+		p.status = p.followSuccessors(status)
 		close(p.done)
 	}()
 	return p, nil
@@ -136,8 +140,16 @@ func (c *Cluster) isInit(pid int) bool {
 	return false
 }
 
-// PID is the program's process id in the hub's pid namespace.
-func (p *Proc) PID() int { return p.pid }
+// PID is the program's process id in the hub's pid namespace. After a live upgrade it is that of the new daemon.
+func (p *Proc) PID() int {
+	if p.pidFile == "" || !p.Running() {
+		return p.pid
+	}
+	if p.searching.Load() {
+		return cmp.Or(p.awaitSuccessor(), p.pid)
+	}
+	return cmp.Or(lockHolder(p.pidFile), p.pid)
+}
 
 // Running reports whether the process has not ended.
 func (p *Proc) Running() bool {
@@ -155,7 +167,7 @@ func (p *Proc) Done() <-chan struct{} { return p.done }
 // Signal sends s to the program; sending to an ended one does nothing.
 func (p *Proc) Signal(s syscall.Signal) {
 	if p.pid > 0 && p.Running() {
-		_ = unix.Kill(p.pid, s)
+		_ = unix.Kill(p.PID(), s)
 	}
 }
 
@@ -182,13 +194,10 @@ func (p *Proc) Wait(d time.Duration) (code int, ok bool) {
 	case <-time.After(d):
 		return 0, false
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	ws, isWS := p.state.Sys().(syscall.WaitStatus)
-	if isWS && ws.Signaled() {
-		return -int(ws.Signal()), true
+	if p.status.Signaled() {
+		return -int(p.status.Signal()), true
 	}
-	return p.state.ExitCode(), true
+	return p.status.ExitStatus(), true
 }
 
 // kill ends the process and waits until it is reaped.
@@ -197,6 +206,7 @@ func (p *Proc) kill() {
 		return
 	}
 	if p.pid > 0 {
+		p.Signal(unix.SIGKILL)
 		_ = unix.Kill(p.pid, unix.SIGKILL)
 	}
 	p.resume()

@@ -156,6 +156,10 @@ func nodeInit() {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		fail("private mounts", err)
 	}
+	exits, err := os.Create(sp.Dir + "/" + exitsFile)
+	if err != nil {
+		fail("record of exits", err)
+	}
 	if err := unix.Sethostname([]byte(sp.Name)); err != nil {
 		fail("hostname", err)
 	}
@@ -197,10 +201,12 @@ func nodeInit() {
 	signal.Notify(ch, unix.SIGCHLD)
 	for range ch {
 		for {
-			pid, err := unix.Wait4(-1, nil, unix.WNOHANG, nil)
+			var status unix.WaitStatus
+			pid, err := unix.Wait4(-1, &status, unix.WNOHANG, nil)
 			if pid <= 0 || (err != nil && err != unix.EINTR) {
 				break
 			}
+			fmt.Fprintln(exits, pid, uint32(status))
 		}
 	}
 }
