@@ -7,6 +7,8 @@
 //  1. The next version is started beside the running one, with the same listening socket.
 //  2. It gets the state, and says that it is ready.
 //  3. The one before is asked to end. Its clients go on with the next.
+//  4. Its exit completes the replacement. If it cannot transfer its clients, it reports X_ABORT and keeps serving, and
+//     the new process is killed.
 //
 // One of them may decide about the quorum. Questions for it and its answers pass through here, see quorum.go.
 //

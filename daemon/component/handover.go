@@ -11,7 +11,7 @@ func (s *Supervisor) Hand(st *handover.State) {
 	n := len(s.list)
 	if st.Saving() {
 		for _, c := range s.list {
-			if s.busy > 0 || c.next != nil || c.leaving || c.current == nil {
+			if s.busy > 0 || c.replacing != nil || c.leaving || c.current == nil {
 				st.Later("a service is being started or ended")
 				return
 			}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"unicode"
 
 	"golang.org/x/sys/unix"
 
@@ -35,6 +36,9 @@ type process struct {
 	clients int // socket by which it gets clients of 1.x, or questions about the quorum
 	since   clock.Instant
 	watch   []*loop.Watch `handover:"-"`
+
+	failure   string      `handover:"-"` // the last error that it reported
+	killTimer clock.Timer `handover:"-"`
 }
 
 // amfFile is an environment variable of openais, for one of its services.
@@ -219,6 +223,12 @@ func (s *Supervisor) said(c *component, p *process) {
 				ready = value == "1"
 			case "X_VERSION":
 				p.Version = strings.ToValidUTF8(value, "?")
+			case "X_ERROR":
+				p.failure = printable(value)
+			case "X_ABORT":
+				if p.Ending {
+					s.aborted(c, p, printable(value))
+				}
 			case "X_SERVICE_1X":
 				if n, err := strconv.Atoi(value); err == nil && n >= 0 {
 					p.Service = n + 1
@@ -230,6 +240,16 @@ func (s *Supervisor) said(c *component, p *process) {
 			s.ready(c, p)
 		}
 	}
+}
+
+// printable makes the text of a process safe for logs and terminals.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '?'
+		}
+		return r
+	}, text)
 }
 
 // plugins is how the names of plug-ins of corosync 1.x end. They are no programs, and have one around them.
@@ -251,11 +271,18 @@ const runnerName = "corosync-plugin"
 func (s *Supervisor) Pass(service int, hello []byte, fd int) bool {
 	for _, c := range s.list {
 		if p := c.current; p != nil && p.Ready && p.Service == service+1 {
-			// A service that does not take its clients loses them.
-			return unix.Sendmsg(p.clients, hello, unix.UnixRights(fd), nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL) == nil
+			if r := c.replacing; r != nil && r.parking {
+				return r.park(hello, fd)
+			}
+			return p.pass(hello, fd)
 		}
 	}
 	return false
+}
+
+// pass sends a client to the process. A service that does not take its clients loses them.
+func (p *process) pass(hello []byte, fd int) bool {
+	return unix.Sendmsg(p.clients, hello, unix.UnixRights(fd), nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL) == nil
 }
 
 // from says whether a message came from a process.
@@ -287,9 +314,14 @@ func (s *Supervisor) stop(p *process) {
 	}
 	p.Ending = true
 	_ = unix.PidfdSendSignal(p.fd, unix.SIGTERM, nil, 0)
-	s.cfg.Loop.After(endPatience, func() {
-		if p.fd >= 0 {
-			_ = unix.PidfdSendSignal(p.fd, unix.SIGKILL, nil, 0)
-		}
+	p.killTimer = s.cfg.Loop.After(endPatience, func() {
+		p.failure = fmt.Sprintf("process %d did not exit within %v and was killed", p.PID, endPatience)
+		p.kill()
 	})
+}
+
+func (p *process) kill() {
+	if p.fd >= 0 {
+		_ = unix.PidfdSendSignal(p.fd, unix.SIGKILL, nil, 0)
+	}
 }

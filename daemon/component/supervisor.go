@@ -85,6 +85,8 @@ type component struct {
 	next    *process `handover:"-"` // which is to take its place
 	pause   time.Duration
 	leaving bool
+
+	replacing *replacement `handover:"-"`
 }
 
 // New returns a supervisor that runs nothing yet, and takes commands.
@@ -291,70 +293,26 @@ func (s *Supervisor) forget(c *component) {
 	s.result(c.Name, nil)
 }
 
-// replace puts another program in the place of the running one.
-func (s *Supervisor) replace(name, program string) error {
-	c := s.find(name)
-	switch {
-	case c == nil:
-		return fmt.Errorf("%s is not loaded", name)
-	case c.leaving || c.next != nil || c.current == nil || !c.current.Ready:
-		return fmt.Errorf("%s is not running steadily", name)
-	}
-	program, err := find(s.cfg.Directory, name, program)
-	if err != nil {
-		return err
-	}
-	s.cfg.Log.Noticef("service %s: starting %s beside process %d", name, program, c.current.PID)
-	s.start(c, program, func(p *process, err error) {
-		if err != nil {
-			s.result(name, err)
-			return
-		}
-		if c.next = p; c.leaving || c.current == nil {
-			s.stop(p)
-		}
-		s.cfg.Loop.After(readyPatience, func() {
-			if c.next == p {
-				s.cfg.Log.Errorf("service %s: process %d does not become ready", name, p.PID)
-				s.stop(p)
-			}
-		})
-	})
-	return nil
-}
-
 // ready is called when a process has its state.
 func (s *Supervisor) ready(c *component, p *process) {
 	if p == c.next {
-		s.cfg.Log.Noticef("service %s: process %d (version %s) takes the place of %d (version %s)",
-			c.Name, p.PID, p.Version, c.current.PID, c.current.Version)
-		s.answered(c, p)
-		before := c.current
-		c.current, c.next, c.Program = p, nil, p.Program
-		if len(p.Answer) > 0 { // otherwise that of the one before counts until the next question
-			s.speak(c)
-		}
-		s.stop(before)
-	} else {
-		s.cfg.Log.Noticef("service %s: version %s runs as process %d", c.Name, p.Version, p.PID)
+		s.nextReady(c, p)
+		return
 	}
+	s.cfg.Log.Noticef("service %s: version %s runs as process %d", c.Name, p.Version, p.PID)
 	s.publish(c, "running")
 	s.result(c.Name, nil)
 }
 
 // ended is called when a process has ended.
 func (s *Supervisor) ended(c *component, p *process, how string) {
-	switch {
-	case p == c.next:
-		c.next = nil
-		s.result(c.Name, fmt.Errorf("the new process of %s has ended (%s); the old one goes on", c.Name, how))
-	case p == c.current && c.next != nil:
-		// The next one has the state, or gets it from another node.
-		s.cfg.Log.Warningf("service %s: process %d has ended (%s) while it was replaced", c.Name, p.PID, how)
-		c.current, c.next, c.Program = c.next, nil, c.next.Program
-		s.speak(c)
-		s.publish(c, "starting")
-	case p == c.current:
+	if p.failure != "" {
+		how += ": " + p.failure
+	}
+	if c.replacing != nil {
+		s.endedInReplacement(c, p, how)
+	}
+	if p == c.current {
 		c.current = nil
 		s.speak(c)
 		if !c.leaving && !s.over {

@@ -1,6 +1,7 @@
 package component
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -20,6 +21,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
@@ -72,7 +74,8 @@ type Server struct {
 	// service has last spoken of.
 	ring, voted uint64
 	quorate     bool
-	free        bool // there is always quorum
+	free        bool  // there is always quorum
+	failure     error // why the server is exiting
 
 	window window
 	out    *outbox.Queue
@@ -96,6 +99,12 @@ const (
 // Run serves until ctx ends, or until the daemon does. If another version of the service runs on this
 // node by then, the clients go on with that one.
 func (s *Server) Run(ctx context.Context) error {
+	err := s.run(ctx)
+	notify.Error(err)
+	return err
+}
+
+func (s *Server) run(ctx context.Context) error {
 	if s.Name == "" || s.Service == nil {
 		return errors.New("component: a server needs a name and a service")
 	}
@@ -289,15 +298,20 @@ func (s *Server) refuses() bool { return !s.free && !s.quorate }
 // settle is called after each input of the machine. Clients may come once there is the state, and
 // word of the quorum: without that the first changes would be refused.
 func (s *Server) settle() {
-	if s.machine.Phase() == replica.Running && (s.free || s.voted != 0) {
-		select {
-		case <-s.ready:
-		default:
+	s.failure = cmp.Or(s.failure, s.machine.Err())
+	select {
+	case <-s.ready:
+	default:
+		switch {
+		case s.failure != nil, !s.free && s.voted == 0:
+		case s.refuses() && s.Beside(): // neither the state nor the clients can be transferred
+			s.failure = fmt.Errorf("cannot replace the running process: %w", ErrNoQuorum)
+		case s.machine.Phase() == replica.Running:
 			close(s.ready)
 		}
 	}
-	if s.machine.Err() != nil {
-		s.out.Close(s.machine.Err())
+	if s.failure != nil {
+		s.out.Close(s.failure)
 	}
 }
 
