@@ -16,6 +16,8 @@ type Candidate struct {
 	origin Origin
 	env    *remember
 	err    error
+	// atStart is m with the keys that a start would derive from it.
+	atStart *icmap.Map
 }
 
 // Prepare reads path for a reload, with the reader of the start. It reads files and resolves names, and
@@ -41,6 +43,7 @@ func Prepare(read ReadFunc, path string, env Env) *Candidate {
 			}
 		}
 	}
+	c.atStart = scratch
 	c.env.sealed = true
 	return c
 }
@@ -51,21 +54,53 @@ const (
 	statusInvalid = 7
 )
 
-// keyReloadError has the reason why totem has refused the new values, for corosync-cfgtool -R.
-const keyReloadError = "config.reload_error_message"
+// The result of the last reload, and the reason if it was refused.
+const (
+	keyReloadStatus = "config.reload_status"
+	keyReloadError  = "config.reload_error_message"
+)
 
 // ErrReload says that a reload was refused. The reasons have been logged.
 var ErrReload = errors.New("config: reload refused")
 
-// Commit makes a candidate live. README.md has the steps, which are those of the C daemon
-// (message_handler_req_exec_cfg_reload_config). m is the live map, old the running configuration.
+// Commit makes a candidate live; README.md has the steps. m is the live map, old the running configuration.
 //
-// apply puts the new values into the running totem, once they are in m. Its error makes the reload fail. Commit returns the
-// new configuration, or ErrReload.
+// apply puts the new values into the running totem, and must change nothing if it fails. Commit returns the new
+// configuration, or ErrReload. A refusal writes only its status and its reason to m.
 func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply func(next *Config) error) (*Config, error) {
-	_ = m.Delete(keyReloadError)
+	p, err := c.plan(m, old, log)
+	if err == nil && apply != nil {
+		if err = apply(p.config); err != nil {
+			log.Errorf("Cannot apply new configuration: %s", err)
+		}
+	}
+	if err != nil {
+		reason := strings.NewReplacer("\n", "; ", "\x00", "?").Replace(err.Error())
+		_ = m.SetString(keyReloadError, reason[:min(len(reason), icmap.ValueMaxLen)])
+		_ = m.SetInt32(keyReloadStatus, statusInvalid)
+		return nil, ErrReload
+	}
 	const totemFlag, flag = "config.totemconfig_reload_in_progress", "config.reload_in_progress"
+	_ = m.Delete(keyReloadError)
 	_ = m.SetUint8(totemFlag, 1)
+	_ = m.SetUint8(flag, 1)
+	m.DeleteMissing(c.m, reloadPrefixes...)
+	_ = p.keys.CopyTo(m) // plan has checked the capacity
+	_ = m.SetInt32(keyReloadStatus, statusOK)
+	_ = m.SetUint8(totemFlag, 0)
+	_ = m.SetUint8(flag, 0)
+	return p.config, nil
+}
+
+// reloadPlan is a validated candidate.
+type reloadPlan struct {
+	config *Config
+	keys   *icmap.Map // to be set, derived ones included
+	fixed  []string   // changed keys that are left out because they need a restart
+}
+
+// plan validates the candidate without changing live or old.
+func (c *Candidate) plan(live *icmap.Map, old *Config, log logsys.Logger) (*reloadPlan, error) {
 	if c.err != nil {
 		var list Errors
 		if errors.As(c.err, &list) {
@@ -75,41 +110,28 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 		} else {
 			log.Errorf("Unable to reload config file: %s", c.err)
 		}
-		_ = m.SetUint8(totemFlag, 0)
-		return nil, ErrReload
+		return nil, c.err
 	}
-	_ = m.SetUint8(flag, 1)
-	m.DeleteMissing(c.m, reloadPrefixes...)
-	for _, key := range m.DropChanged(c.m, fixedKeys) {
+	p := &reloadPlan{keys: icmap.New()}
+	_ = c.m.CopyTo(p.keys) // both have the same capacity
+	p.fixed = live.DropChanged(p.keys, fixedKeys)
+	for _, key := range p.fixed {
 		log.Noticef("Modified entry '%s' in corosync.conf cannot be changed at run-time", key)
 	}
-	next, err := c.compute(m, old, log)
-	if err == nil {
-		if err = c.m.CopyTo(m); err != nil {
-			log.Errorf("Error making new config live. cmap database may be inconsistent")
-		}
+	var err error
+	if p.config, err = c.compute(p.keys, old, log); err != nil {
+		return nil, err
 	}
-	if err == nil && apply != nil {
-		if err = apply(next); err != nil {
-			log.Errorf("Cannot apply new configuration: %s", err)
-			_ = m.SetString(keyReloadError, err.Error())
-		}
+	const statusKeys = 3
+	if live.Len()+p.keys.Len()+statusKeys > icmap.MaxKeys {
+		log.Errorf("Cannot apply new configuration: %s", icmap.ErrFull)
+		return nil, icmap.ErrFull
 	}
-	status := int32(statusOK)
-	if err != nil {
-		status = statusInvalid
-	}
-	_ = m.SetInt32("config.reload_status", status)
-	_ = m.SetUint8(totemFlag, 0)
-	_ = m.SetUint8(flag, 0)
-	if err != nil {
-		return nil, ErrReload
-	}
-	return next, nil
+	return p, nil
 }
 
-// compute derives the new configuration in the temporary map.
-func (c *Candidate) compute(live *icmap.Map, old *Config, log logsys.Logger) (*Config, error) {
+// compute derives the new configuration in the temporary map m.
+func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Config, error) {
 	next := *old
 	next.env, next.origin, next.Warnings = c.env, c.origin, nil
 	next.Links = [MaxLinks]Link{}
@@ -122,27 +144,35 @@ func (c *Candidate) compute(live *icmap.Map, old *Config, log logsys.Logger) (*C
 		return nil, err
 	}
 	const links = "Cannot configure new interface definitions"
-	if err := next.readInterfaces(c.m, true); err != nil {
+	if err := next.readInterfaces(m, true); err != nil {
 		return fail(links, err)
 	}
-	pos, found := findLocal(c.m, c.env)
-	if err := next.readMembers(c.m, pos); err != nil {
+	pos, found := findLocal(m, c.env)
+	if err := next.readMembers(m, pos); err != nil {
 		return fail(links, err)
 	}
-	if err := next.sameAddresses(old, log); err != nil {
-		return fail(links, err)
+	if changes := next.addressChanges(old); len(changes) > 0 {
+		for _, change := range changes {
+			log.Errorf("%s. Internal value was NOT changed.", change)
+		}
+		const advice = "To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync at all times"
+		log.Errorf("%s: %s", links, advice)
+		return nil, fmt.Errorf("%s. %s", strings.Join(changes, "; "), advice)
 	}
-	next.Totem.Params.read(c.m, len(next.Links[0].Members), "")
+	next.Totem.Params.read(m, len(next.Links[0].Members), "")
 	// The C daemon computes ping timers here from the token before the reload. Versions after 3.1.7 do not.
-	next.pingTimers(c.m)
-	if err := next.Crypto.read(c.m, c.env); err != nil {
+	next.pingTimers(m)
+	if err := next.Crypto.read(m, c.env); err != nil {
 		return fail("Crypto configuration is not valid", err)
 	}
-	if err := errors.Join(next.validateLive(c.m)...); err != nil {
+	if err := errors.Join(next.validateLive(m)...); err != nil {
 		return fail("Configuration is not valid", err)
 	}
-	next.Totem.ConfigVersion, _ = c.m.GetUint64("totem.config_version")
-	if s, err := c.m.GetString("totem.link_mode"); err == nil {
+	if _, _, err := ReadLogging(m); err != nil {
+		return fail("Configuration is not valid", err)
+	}
+	next.Totem.ConfigVersion, _ = m.GetUint64("totem.config_version")
+	if s, err := m.GetString("totem.link_mode"); err == nil {
 		switch s {
 		case "active", "passive", "rr":
 			next.Totem.LinkMode = s
@@ -152,25 +182,23 @@ func (c *Candidate) compute(live *icmap.Map, old *Config, log logsys.Logger) (*C
 	} else {
 		next.Totem.LinkMode = "passive"
 	}
-	next.Nodes = readNodes(c.m)
-	next.Quorum.Device = readQuorum(c.m).Device
+	next.Nodes = readNodes(m)
+	next.Quorum.Device = readQuorum(m).Device
 	if found {
 		next.LocalNo = pos
 	}
 	return &next, nil
 }
 
-// sameAddresses refuses a new address of a node on a link that stays.
-func (c *Config) sameAddresses(old *Config, log logsys.Logger) error {
-	changed := false
+// addressChanges describes new addresses and transports on links that stay. A reload cannot apply them.
+func (c *Config) addressChanges(old *Config) (changes []string) {
 	for i := range c.Links {
 		a, b := &c.Links[i], &old.Links[i]
 		if !a.Configured || !b.Configured {
 			continue
 		}
 		if a.KnetTransport != b.KnetTransport {
-			log.Errorf("New config has different knet transport for link %d. Internal value was NOT changed.", i)
-			changed = true
+			changes = append(changes, fmt.Sprintf("New config has different knet transport for link %d", i))
 		}
 		was := make(map[uint32]Member, len(b.Members))
 		for _, m := range b.Members {
@@ -178,16 +206,12 @@ func (c *Config) sameAddresses(old *Config, log logsys.Logger) error {
 		}
 		for _, m := range a.Members {
 			if o, ok := was[m.NodeID]; ok && o.Addr.WithZone("") != m.Addr.WithZone("") {
-				log.Errorf("new config has different address for link %d (addr changed from %s to %s). Internal value was NOT changed.",
-					i, o.Addr, m.Addr)
-				changed = true
+				changes = append(changes, fmt.Sprintf("new config has different address for link %d (addr changed from %s to %s)",
+					i, o.Addr, m.Addr))
 			}
 		}
 	}
-	if changed {
-		return errors.New("To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync at all times")
-	}
-	return nil
+	return changes
 }
 
 // LinkChange lists the changes of a reload on one link.

@@ -100,7 +100,7 @@ func TestReloadRefused(t *testing.T) {
 				t.Error("configuration changed")
 			}
 			status, _ := r.m.GetInt32("config.reload_status")
-			if flag, _ := r.m.GetUint8("config.totemconfig_reload_in_progress"); flag != 0 || (status == 7) != (tc.name != "syntax") {
+			if flag, _ := r.m.GetUint8("config.totemconfig_reload_in_progress"); flag != 0 || status != 7 {
 				t.Errorf("flag %d status %d", flag, status)
 			}
 		})
@@ -182,18 +182,15 @@ func TestReloadEventsOfTheCDaemon(t *testing.T) {
 		want = append(want, ev+"> "+key+" "+value)
 	}
 	// Two things are not as in 3.1.7 on purpose: knet ping timers follow the new
-	// token at once, and an unreadable file does not leave the flag set.
+	// token at once, and a refused reload changes only its status and its reason.
 	mended := func(list []string) []string {
-		return slices.DeleteFunc(list, func(s string) bool { return strings.Contains(s, ".knet_ping_") })
+		return slices.DeleteFunc(list, func(s string) bool { return strings.Contains(s, ".knet_ping_") || strings.Contains(s, keyReloadError) })
 	}
 	got, want = mended(got), mended(want)
-	for i, s := range got {
-		if s == "modify> config.totemconfig_reload_in_progress u8 = 0" && i+1 < len(got) &&
-			got[i+1] == "modify> config.totemconfig_reload_in_progress u8 = 1" {
-			got = slices.Delete(got, i, i+2)
-			break
-		}
-	}
+	const refused, lost = "modify> config.reload_status i32 = 7", "delete> nodelist.local_node_pos type0 "
+	at := slices.Index(want, refused)
+	want = slices.Replace(want, at-3, at+3, refused) // without the flags and the lost key, which the next reload deletes instead
+	want = slices.Insert(want, slices.Index(want, "delete> nodelist.node.1.quorum_votes type0 "), lost)
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
@@ -217,6 +214,11 @@ func FuzzReload(f *testing.F) {
 		if err := r.reload(text); err != nil {
 			if r.c != old || err.Error() == "" {
 				t.Errorf("refused with %q", err)
+			}
+			for k := range before {
+				if !r.m.Has(k) {
+					t.Errorf("refused with %q, and %s is gone", err, k)
+				}
 			}
 			for k, v := range dump(r.m) {
 				if before[k] != v && !strings.HasPrefix(k, "config.") {

@@ -8,6 +8,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
 const usage = `corosync-cfgtool [[-i <interface ip>] [-b] -s] [-R] [-L] [-k nodeid] [-a nodeid] [-h] [-H]
@@ -162,6 +163,9 @@ func (r *run) reload(ctx context.Context) int {
 	defer c.Close()
 	if err := c.Reload(ctx); err != nil {
 		r.Errorf("Could not reload configuration. Error %s\n", tool.Text(err))
+		if cserr.From(err) == cserr.InvalidParam {
+			r.reloadErrors(ctx)
+		}
 		return tool.Code(err)
 	}
 	r.Sayf("Done\n")
@@ -180,7 +184,7 @@ func (r *run) reloadErrors(ctx context.Context) int {
 	if err != nil {
 		return tool.Success
 	}
-	r.Sayf("ERROR from reload: %s - see syslog for more information\n", text)
+	r.Sayf("ERROR from reload: %s - see syslog for more information\n", tool.Printable(text))
 	r.Errorf("Errors in applying config, corosync.conf might not match the running system\n")
 	return tool.Failure
 }

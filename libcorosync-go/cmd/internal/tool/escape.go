@@ -3,6 +3,7 @@ package tool
 import (
 	"fmt"
 	"strings"
+	"unicode"
 )
 
 // Escape returns b with backslashes doubled and other bytes than printable
@@ -12,6 +13,16 @@ func Escape(b []byte) string { return escape(b, true) }
 
 // EscapeJSON is Escape for JSON, which no older script reads: all bytes are \xHH.
 func EscapeJSON(b []byte) string { return escape(b, false) }
+
+// Printable replaces the characters that a terminal would interpret.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '?'
+		}
+		return r
+	}, text)
+}
 
 func escape(b []byte, signed bool) string {
 	var s strings.Builder

@@ -1,0 +1,27 @@
+package config
+
+import (
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/logsys"
+)
+
+// Compare is a dry run of Commit. It reports whether the candidate differs from the running
+// configuration, and lists the changed keys that only a restart can apply. The error is the reason
+// why Commit would refuse the candidate.
+func (c *Candidate) Compare(live *icmap.Map, old *Config) (changed bool, needRestart []string, err error) {
+	p, err := c.plan(live, old, logsys.Discard())
+	if err != nil {
+		return false, nil, err
+	}
+	changed = !p.config.Crypto.Equal(&old.Crypto)
+	for key := range p.keys.All("") {
+		changed = changed || !icmap.Equal(live, p.keys, key)
+	}
+	for _, prefix := range reloadPrefixes {
+		for key := range live.All(prefix) {
+			const command = "quorum.cancel_wait_for_all"
+			changed = changed || !p.keys.Has(key) && !c.atStart.Has(key) && key != command
+		}
+	}
+	return changed, p.fixed, nil
+}
