@@ -21,20 +21,21 @@ import (
 
 // process is a running program.
 type process struct {
-	Program, Version string
-	PID              int
-	Ready            bool
-	Ending           bool
+	Program string `handover:"Program"`
+	Version string `handover:"Version"`
+	PID     int    `handover:"PID"`
+	Ready   bool   `handover:"Ready"`
+	Ending  bool   `handover:"Ending"`
 
 	// Service is one more than the number by which clients of 1.x ask for it; 0 if they do not.
-	Service int
+	Service int `handover:"Service"`
 	// Answer is the last one of a quorum provider.
-	Answer []byte
+	Answer []byte `handover:"Answer"`
 
-	fd      int // pidfd
-	notice  int // datagram socket for what it says
-	clients int // socket by which it gets clients of 1.x, or questions about the quorum
-	since   clock.Instant
+	fd      int           `handover:"fd"`      // pidfd
+	notice  int           `handover:"notice"`  // datagram socket for what it says
+	clients int           `handover:"clients"` // socket by which it gets clients of 1.x, or questions about the quorum
+	since   clock.Instant `handover:"since"`
 	watch   []*loop.Watch `handover:"-"`
 
 	failure   string      `handover:"-"` // the last error that it reported

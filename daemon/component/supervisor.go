@@ -77,14 +77,15 @@ type Supervisor struct {
 
 // component is a service with a name.
 type component struct {
-	Name, Program string
-	Restarts      uint32
-	door          int // listening socket, the same for all processes
+	Name     string `handover:"Name"`
+	Program  string `handover:"Program"`
+	Restarts uint32 `handover:"Restarts"`
+	door     int    `handover:"door"` // listening socket, the same for all processes
 
-	current *process `handover:"-"`
-	next    *process `handover:"-"` // which is to take its place
-	pause   time.Duration
-	leaving bool
+	current *process      `handover:"-"`
+	next    *process      `handover:"-"` // which is to take its place
+	pause   time.Duration `handover:"pause"`
+	leaving bool          `handover:"leaving"`
 
 	replacing *replacement `handover:"-"`
 }

@@ -34,77 +34,78 @@ const (
 // Config is everything that the daemon takes from its configuration at start,
 // checked and with defaults filled in.
 type Config struct {
-	Path string // of corosync.conf
+	Path string `handover:"Path"` // of corosync.conf
 	// Interfaces names the readers of the configuration, see Combine; "" is that of corosync.conf.
-	Interfaces string
+	Interfaces string `handover:"Interfaces"`
 
-	Totem   Totem
-	Crypto  Crypto
-	Links   [MaxLinks]Link
-	Nodes   []Node // nodelist, by index
-	LocalNo int    // index of this node in the nodelist, -1 if it is not there
-	NodeID  uint32 // of this node; 0 only in a configuration that fails Validate
-	System  System
-	Quorum  Quorum
+	Totem   Totem          `handover:"Totem"`
+	Crypto  Crypto         `handover:"Crypto"`
+	Links   [MaxLinks]Link `handover:"Links"`
+	Nodes   []Node         `handover:"Nodes"`   // nodelist, by index
+	LocalNo int            `handover:"LocalNo"` // index of this node in the nodelist, -1 if it is not there
+	NodeID  uint32         `handover:"NodeID"`  // of this node; 0 only in a configuration that fails Validate
+	System  System         `handover:"System"`
+	Quorum  Quorum         `handover:"Quorum"`
 
 	// Warnings are to be logged by MAIN after a successful read.
-	Warnings []string
+	Warnings []string `handover:"Warnings"`
 
 	env    Env
-	origin Origin
+	origin Origin `handover:"origin"`
 }
 
 // Totem are the parameters of the protocol, all derived values included.
 type Totem struct {
-	Version       uint32
-	ConfigVersion uint64
-	ClusterName   string
-	Transport     Transport
-	IPVersion     string // ipv4 ipv6 ipv4-6 ipv6-4
-	LinkMode      string // passive active rr
-	NetMTU        uint32 // bytes
-	Threads       uint32
-	Broadcast     bool  // udp
-	DSCP          uint8 // ip_dscp, 0..63; 0 leaves it to the transport
+	Version       uint32    `handover:"Version"`
+	ConfigVersion uint64    `handover:"ConfigVersion"`
+	ClusterName   string    `handover:"ClusterName"`
+	Transport     Transport `handover:"Transport"`
+	IPVersion     string    `handover:"IPVersion"` // ipv4 ipv6 ipv4-6 ipv6-4
+	LinkMode      string    `handover:"LinkMode"`  // passive active rr
+	NetMTU        uint32    `handover:"NetMTU"`    // bytes
+	Threads       uint32    `handover:"Threads"`
+	Broadcast     bool      `handover:"Broadcast"` // udp
+	DSCP          uint8     `handover:"DSCP"`      // ip_dscp, 0..63; 0 leaves it to the transport
 
-	ClearNodeHighBit bool
+	ClearNodeHighBit bool `handover:"ClearNodeHighBit"`
 
-	Params
+	Params `handover:"Params"`
 }
 
 // Params are the parameters that can change while the daemon runs. Times are in
 // ms as in the file; use the methods for time.Duration.
 type Params struct {
-	TokenMs           uint32 // in use: with the coefficient for the number of nodes
-	TokenWarningPct   uint32 // percent of TokenMs; 0 off
-	TokenRetransmitMs uint32
-	TokenRetransmits  uint32 // token_retransmits_before_loss_const
-	HoldMs            uint32
-	JoinMs            uint32
-	SendJoinMs        uint32 // upper bound of a random delay; 0 off
-	ConsensusMs       uint32
-	MergeMs           uint32
-	SilenceMs         uint32 // in use, see leastSilenceMs; 0 off
-	DowncheckMs       uint32
-	MaxNetworkDelayMs uint32
-	FailRecvRotations uint32
-	SeqnoUnchanged    uint32 // rotations
-	HeartbeatFailures uint32 // 0 off
-	WindowMsgs        uint32 // per rotation, all nodes
-	MaxMsgs           uint32 // per rotation, one node
+	TokenMs           uint32 `handover:"TokenMs"`         // in use: with the coefficient for the number of nodes
+	TokenWarningPct   uint32 `handover:"TokenWarningPct"` // percent of TokenMs; 0 off
+	TokenRetransmitMs uint32 `handover:"TokenRetransmitMs"`
+	TokenRetransmits  uint32 `handover:"TokenRetransmits"` // token_retransmits_before_loss_const
+	HoldMs            uint32 `handover:"HoldMs"`
+	JoinMs            uint32 `handover:"JoinMs"`
+	SendJoinMs        uint32 `handover:"SendJoinMs"` // upper bound of a random delay; 0 off
+	ConsensusMs       uint32 `handover:"ConsensusMs"`
+	MergeMs           uint32 `handover:"MergeMs"`
+	SilenceMs         uint32 `handover:"SilenceMs"` // in use, see leastSilenceMs; 0 off
+	DowncheckMs       uint32 `handover:"DowncheckMs"`
+	MaxNetworkDelayMs uint32 `handover:"MaxNetworkDelayMs"`
+	FailRecvRotations uint32 `handover:"FailRecvRotations"`
+	SeqnoUnchanged    uint32 `handover:"SeqnoUnchanged"`    // rotations
+	HeartbeatFailures uint32 `handover:"HeartbeatFailures"` // 0 off
+	WindowMsgs        uint32 `handover:"WindowMsgs"`        // per rotation, all nodes
+	MaxMsgs           uint32 `handover:"MaxMsgs"`           // per rotation, one node
 	// WindowSet and MaxMsgsSet say that the file has them.
-	WindowSet, MaxMsgsSet bool
-	MissCount             uint32
-	BlockUnlistedIPs      uint32 // 0 or 1
-	CancelHoldOnRetrans   uint32 // 0 or 1
+	WindowSet           bool   `handover:"WindowSet"`
+	MaxMsgsSet          bool   `handover:"MaxMsgsSet"`
+	MissCount           uint32 `handover:"MissCount"`
+	BlockUnlistedIPs    uint32 `handover:"BlockUnlistedIPs"`    // 0 or 1
+	CancelHoldOnRetrans uint32 `handover:"CancelHoldOnRetrans"` // 0 or 1
 	// NoUDPSegmentation is set by udp_segmentation: off.
-	NoUDPSegmentation bool
+	NoUDPSegmentation bool `handover:"NoUDPSegmentation,optional"`
 
-	KnetPMTUDIntervalS       uint32
-	KnetMTU                  uint32 // bytes; 0 automatic
-	KnetCompressionModel     string // none, zlib, ...
-	KnetCompressionThreshold uint32 // bytes; 0 default of knet
-	KnetCompressionLevel     int32
+	KnetPMTUDIntervalS       uint32 `handover:"KnetPMTUDIntervalS"`
+	KnetMTU                  uint32 `handover:"KnetMTU"`                  // bytes; 0 automatic
+	KnetCompressionModel     string `handover:"KnetCompressionModel"`     // none, zlib, ...
+	KnetCompressionThreshold uint32 `handover:"KnetCompressionThreshold"` // bytes; 0 default of knet
+	KnetCompressionLevel     int32  `handover:"KnetCompressionLevel"`
 }
 
 func ms(n uint32) time.Duration { return time.Duration(n) * time.Millisecond }
@@ -155,10 +156,10 @@ func (p *Params) MaxNetworkDelay() time.Duration { return ms(p.MaxNetworkDelayMs
 
 // Crypto is the protection of the knet transport.
 type Crypto struct {
-	Model  string // nss openssl
-	Cipher string // none aes128 aes192 aes256
-	Hash   string // none md5 sha1 sha256 sha384 sha512
-	Key    []byte // 128..4096 bytes; nil if Cipher and Hash are none
+	Model  string `handover:"Model"`  // nss openssl
+	Cipher string `handover:"Cipher"` // none aes128 aes192 aes256
+	Hash   string `handover:"Hash"`   // none md5 sha1 sha256 sha384 sha512
+	Key    []byte `handover:"Key"`    // 128..4096 bytes; nil if Cipher and Hash are none
 }
 
 // Enabled says whether frames are protected.
@@ -171,20 +172,20 @@ func (c *Crypto) Equal(o *Crypto) bool {
 
 // Link is one link of this node and its members.
 type Link struct {
-	Configured bool
-	Bind       netip.Addr // local address or network to bind to (bindnetaddr)
-	Local      netip.Addr // this node's address from the nodelist
-	Mcast      netip.Addr // udp
-	Port       uint16
-	TTL        uint8
-	Members    []Member // in the byte order of their keys
+	Configured bool       `handover:"Configured"`
+	Bind       netip.Addr `handover:"Bind"`  // local address or network to bind to (bindnetaddr)
+	Local      netip.Addr `handover:"Local"` // this node's address from the nodelist
+	Mcast      netip.Addr `handover:"Mcast"` // udp
+	Port       uint16     `handover:"Port"`
+	TTL        uint8      `handover:"TTL"`
+	Members    []Member   `handover:"Members"` // in the byte order of their keys
 
-	Priority       uint8
-	PingIntervalMs uint32
-	PingTimeoutMs  uint32
-	PingPrecision  uint32
-	PongCount      uint32
-	KnetTransport  string // udp sctp
+	Priority       uint8  `handover:"Priority"`
+	PingIntervalMs uint32 `handover:"PingIntervalMs"`
+	PingTimeoutMs  uint32 `handover:"PingTimeoutMs"`
+	PingPrecision  uint32 `handover:"PingPrecision"`
+	PongCount      uint32 `handover:"PongCount"`
+	KnetTransport  string `handover:"KnetTransport"` // udp sctp
 }
 
 // PingInterval is the interval of knet pings.
@@ -196,35 +197,35 @@ func (l *Link) PingTimeout() time.Duration { return ms(l.PingTimeoutMs) }
 // Member is an address of a node on one link. NodeID is 0 for members of an
 // old-style interface section.
 type Member struct {
-	NodeID uint32
-	Addr   netip.Addr
+	NodeID uint32     `handover:"NodeID"`
+	Addr   netip.Addr `handover:"Addr"`
 }
 
 // Node is one entry of the nodelist.
 type Node struct {
-	Pos    int // index in nodelist.node.N
-	NodeID uint32
-	Name   string
-	Votes  uint32
-	Addrs  [MaxLinks]string // as written
+	Pos    int              `handover:"Pos"` // index in nodelist.node.N
+	NodeID uint32           `handover:"NodeID"`
+	Name   string           `handover:"Name"`
+	Votes  uint32           `handover:"Votes"`
+	Addrs  [MaxLinks]string `handover:"Addrs"` // as written
 }
 
 // System is the section of that name.
 type System struct {
-	IPCType             string // native shm socket
-	SchedRR             bool
-	Priority            string // max, min, a number; "" for unset
-	MoveToRootCgroup    string // yes no auto
-	KnetHandleFallback  bool
-	StateDir            string
-	WatchdogDevice      string // "" or off: none
-	WatchdogTimeoutSecs uint32
+	IPCType             string `handover:"IPCType"` // native shm socket
+	SchedRR             bool   `handover:"SchedRR"`
+	Priority            string `handover:"Priority"`         // max, min, a number; "" for unset
+	MoveToRootCgroup    string `handover:"MoveToRootCgroup"` // yes no auto
+	KnetHandleFallback  bool   `handover:"KnetHandleFallback"`
+	StateDir            string `handover:"StateDir"`
+	WatchdogDevice      string `handover:"WatchdogDevice"` // "" or off: none
+	WatchdogTimeoutSecs uint32 `handover:"WatchdogTimeoutSecs"`
 }
 
 // Quorum has the keys of that section that daemon/node needs. The engines read theirs from the map.
 type Quorum struct {
-	Provider string // "" for none
-	Device   string // device.model, "" for none
+	Provider string `handover:"Provider"` // "" for none
+	Device   string `handover:"Device"`   // device.model, "" for none
 }
 
 // Votequorum is the provider that is built in.

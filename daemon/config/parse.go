@@ -19,8 +19,8 @@ const maxErrors = 20
 
 // Pos is a place in a configuration file. The zero Pos is "nowhere".
 type Pos struct {
-	File string
-	Line int // from 1
+	File string `handover:"File"`
+	Line int    `handover:"Line"` // from 1
 }
 
 func (p Pos) String() string { return fmt.Sprintf("%s:%d", p.File, p.Line) }

@@ -1,17 +1,20 @@
-// Package handover carries the state of a daemon to the one that takes its place while the cluster runs.
+// Package handover encodes the state that a process transfers to its successor in a live upgrade.
 //
 // A component describes its state once, for both directions:
 //
-//	func (m *Machine) Hand(s *handover.State) { s.Value("machine", m) }
+//	func (e *Engine) Hand(s *handover.State) { s.Value("engine", e) }
 //
-// [State.Value] takes a struct with all that it refers to. What belongs to the process stays: functions, channels, interfaces,
-// and fields with the tag `handover:"-"`. So a new field goes along without a further line.
+// [State.Value] transfers a value with everything it refers to, except functions, channels and interfaces. Struct tags give the names
+// on the wire, so that Go identifiers are free to change:
 //
-// The two daemons may be of different releases. Fields have names:
+//	handover:"name"           required: both processes must have it
+//	handover:"name,optional"  a process that does not know it skips it; if it is missing, the receiver keeps its own value
+//	handover:"name,retired"   read if present, as the input of a migration; never written
+//	handover:",inline"        the fields of this struct count as fields of the outer one
+//	handover:"-"              not transferred
 //
-//   - One that the new daemon does not know is dropped.
-//   - One that the old daemon did not have stays as the new one has made it.
-//   - One that has another type now, into which the value does not fit, is an error. The old daemon then goes on.
+// A field without a tag is required under its Go name. In this module the schema test does not accept that.
 //
-// Descriptors go beside the bytes. The package knows no component, and opens nothing.
+// The receiver calls [Open], restores its components, and calls [State.Finish]. After any error it must exit and leave the sender
+// running. docs/handover-format.md specifies the encoding and how to change it; schema.txt lists all parts and fields.
 package handover

@@ -19,11 +19,13 @@ var ErrLater = errors.New("not at this moment")
 // State is the state of a daemon on its way. It is either being saved or being restored.
 type State struct {
 	saving bool
+	strict bool // see Open
 	prefix string
 	err    error
 
 	data  []byte            // being saved
 	parts map[string][]byte // being restored
+	read  map[string]bool   // the parts that have been restored
 	files []int
 }
 
@@ -31,10 +33,15 @@ type State struct {
 func Save() *State { return &State{saving: true, data: []byte{Format}} }
 
 // Restore returns a state that was saved. The descriptors are those of [State.Files], which have other numbers by now.
+//
+// Deprecated: Use [Open]. Restore ignores missing and unknown fields, which loses state without an error.
 func Restore(data []byte, files []int) (*State, error) {
-	s := &State{parts: make(map[string][]byte), files: files}
-	if len(data) == 0 || data[0] != Format {
+	s := &State{parts: make(map[string][]byte), read: make(map[string]bool), files: files}
+	if len(data) == 0 {
 		return nil, ErrFormat
+	}
+	if data[0] != Format {
+		return nil, fmt.Errorf("%w: its format version is %d, and only %d is supported", ErrFormat, data[0], Format)
 	}
 	for data = data[1:]; len(data) > 0; {
 		name, rest, ok := cut(data)
@@ -114,9 +121,13 @@ func (s *State) Value(name string, p any) (ok bool) {
 	}
 	part, ok := s.parts[name]
 	if !ok {
+		if s.strict {
+			s.Fail(fmt.Errorf("%w: missing part %q", ErrSchema, name))
+		}
 		return false
 	}
-	r := reader{in: part}
+	s.read[name] = true
+	r := reader{in: part, strict: s.strict}
 	r.value(v)
 	if r.err == nil && len(r.in) > 0 {
 		r.err = ErrFormat

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"sync"
 )
 
 // A value begins with a byte that tells its kind.
@@ -27,30 +26,6 @@ const (
 
 // maxDepth is deeper than any state. What refers to itself goes deeper.
 const maxDepth = 32
-
-// fields are those of a struct that go along.
-type fields struct {
-	index []int
-	names []string
-}
-
-var known sync.Map // of reflect.Type to *fields
-
-func fieldsOf(t reflect.Type) *fields {
-	if f, ok := known.Load(t); ok {
-		return f.(*fields)
-	}
-	f := &fields{}
-	for i := range t.NumField() {
-		x := t.Field(i)
-		if x.Tag.Get("handover") == "-" || stays(x.Type) {
-			continue
-		}
-		f.index, f.names = append(f.index, i), append(f.names, x.Name)
-	}
-	known.Store(t, f)
-	return f
-}
 
 // stays reports whether a type is one of those that belong to the process, or made of them.
 func stays(t reflect.Type) bool {
@@ -143,7 +118,11 @@ func (w *writer) value(v reflect.Value, depth int) {
 
 func (w *writer) record(v reflect.Value, depth int) {
 	t := v.Type()
-	f := fieldsOf(t)
+	l := layoutOf(t)
+	if l.err != nil {
+		w.fail(v, l.err.Error())
+		return
+	}
 	n, ok := w.types[t]
 	if !ok {
 		n = len(w.types)
@@ -154,13 +133,14 @@ func (w *writer) record(v reflect.Value, depth int) {
 	}
 	w.kind(record, uint64(n))
 	if !ok {
-		w.out = binary.AppendUvarint(w.out, uint64(len(f.names)))
-		for _, name := range f.names {
+		w.out = binary.AppendUvarint(w.out, uint64(len(l.written)))
+		for _, f := range l.written {
+			name := f.wireName()
 			w.out = append(binary.AppendUvarint(w.out, uint64(len(name))), name...)
 		}
 	}
-	for _, i := range f.index {
-		w.value(open(v.Field(i)), depth+1)
+	for _, f := range l.written {
+		w.value(f.of(v), depth+1)
 	}
 }
 
@@ -173,16 +153,17 @@ func addressable(v reflect.Value) reflect.Value {
 
 // reader restores values.
 type reader struct {
-	in    []byte
-	types []*theirs
-	err   error
+	in     []byte
+	types  []*theirs
+	strict bool
+	err    error
 }
 
 // theirs is a type as the other daemon has it.
 type theirs struct {
 	names []string
 	of    reflect.Type // of this daemon, that own is for
-	own   []int        // index of each field here; -1: there is none
+	own   []*field     // each field here; nil: there is none
 }
 
 func (r *reader) fail(format string, args ...any) {
@@ -263,7 +244,7 @@ func (r *reader) value(v reflect.Value) {
 }
 
 func (r *reader) mismatch(v reflect.Value) {
-	r.fail("%v does not take what the other daemon has", v.Type())
+	r.fail("%w: the value does not fit type %v", ErrSchema, v.Type())
 }
 
 func (r *reader) plain(k byte, v reflect.Value) {
@@ -329,7 +310,7 @@ func (r *reader) list(v reflect.Value) {
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), n, n))
 	case reflect.Array:
-		if n > v.Len() {
+		if n > v.Len() || n < v.Len() && r.strict {
 			r.mismatch(v)
 			return
 		}
@@ -385,33 +366,31 @@ func (r *reader) record(v reflect.Value) {
 	}
 	t := r.types[n]
 	if t.of != v.Type() {
-		t.match(v.Type())
+		r.match(t, v.Type())
 	}
 	for i, own := range t.own {
 		if r.err != nil {
 			return
 		}
-		if own < 0 {
+		if own == nil {
 			r.skip()
 			continue
 		}
-		if r.value(open(v.Field(own))); r.err != nil {
+		if r.value(own.of(v)); r.err != nil {
 			r.err = fmt.Errorf("%s: %w", t.names[i], r.err)
 		}
 	}
 }
 
 // match finds the fields of this daemon's type.
-func (t *theirs) match(of reflect.Type) {
-	t.of, t.own = of, make([]int, len(t.names))
-	f := fieldsOf(of)
-	for i, name := range t.names {
-		t.own[i] = -1
-		for k := range f.names {
-			if f.names[k] == name {
-				t.own[i] = f.index[k]
-			}
-		}
+func (r *reader) match(t *theirs, of reflect.Type) {
+	l := layoutOf(of)
+	own, err := l.match(t.names)
+	t.of, t.own = of, own
+	if l.err != nil {
+		r.fail("%v %w", of, l.err)
+	} else if err != nil && r.strict {
+		r.fail("%w", err)
 	}
 }
 
@@ -462,7 +441,7 @@ func clearValue(v reflect.Value) {
 		v.SetZero()
 		return
 	}
-	for _, i := range fieldsOf(v.Type()).index {
-		clearValue(open(v.Field(i)))
+	for _, f := range layoutOf(v.Type()).fields {
+		clearValue(f.of(v))
 	}
 }

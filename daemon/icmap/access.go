@@ -7,8 +7,8 @@ import (
 
 // roRule forbids clients to write a key or all keys with a prefix.
 type roRule struct {
-	key    string
-	prefix bool
+	key    string `handover:"key"`
+	prefix bool   `handover:"prefix"`
 }
 
 // SetReadOnly adds (on) or removes a rule that clients may not write key, or

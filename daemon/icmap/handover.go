@@ -10,8 +10,8 @@ import (
 // a later release may publish more.
 func (m *Map) Hand(s *handover.State) {
 	type entry struct {
-		key   string
-		value Value
+		key   string `handover:"key"`
+		value Value  `handover:"value"`
 	}
 	var list []entry
 	if s.Saving() {

@@ -75,10 +75,10 @@ func (m *Map) From(from string) (key string, ok bool) { return m.order.ceil(from
 // Iter walks the keys with a prefix in ascending byte order. It holds only the last key. So keys may be added and deleted
 // meanwhile, its own included. Keys added ahead of it appear.
 type Iter struct {
-	m       *Map `handover:"-"`
-	prefix  string
-	last    string
-	started bool
+	m       *Map   `handover:"-"`
+	prefix  string `handover:"prefix"`
+	last    string `handover:"last"`
+	started bool   `handover:"started"`
 }
 
 // Iter returns an iterator over the keys that start with prefix; all for "".

@@ -82,8 +82,8 @@ func (t Type) String() string {
 // Data of a Value that came out of a Map belongs to the map: it is read-only
 // and holds until the next change of that key. Copy to keep.
 type Value struct {
-	Type Type
-	Data []byte
+	Type Type   `handover:"Type"`
+	Data []byte `handover:"Data"`
 }
 
 // Int8 makes an i8 value.

@@ -10,7 +10,10 @@ import (
 )
 
 // usage counts the descriptors and mappings of connections. The process has a limited number of both.
-type usage struct{ descriptors, mappings int }
+type usage struct {
+	descriptors int `handover:"descriptors"`
+	mappings    int `handover:"mappings"`
+}
 
 // Descriptors and mappings of a connection, by protocol.
 var (

@@ -22,42 +22,44 @@ type conn struct {
 	server *Server   `handover:"-"`
 	e      *endpoint `handover:"-"`
 	link   link
-	coro   *coroLink `handover:"-"` // link, if it is one of the 1.x protocol
-	id     uint64
-	creds  qbipc.Credentials
+	coro   *coroLink         `handover:"-"` // link, if it is one of the 1.x protocol
+	id     uint64            `handover:"id"`
+	creds  qbipc.Credentials `handover:"creds"`
 	data   any
 
 	handle func(req []byte) qbipc.Verdict // the method request, bound once
 	watch  *loop.Watch                    `handover:"-"`
 	mask   uint32                         `handover:"-"` // events polled for
 
-	word      int32 // flow control
-	paused    bool  `handover:"-"` // in Server.paused
-	isClosing bool  // to be disconnected at the end of the turn, or gone
-	gone      bool
-	dirty     bool `handover:"-"` // in Server.dirty
-	queueing  bool `handover:"-"` // in Server.queued
-	later     bool // the request shown last stays in the ring
+	word      int32 `handover:"word"`      // flow control
+	paused    bool  `handover:"-"`         // in Server.paused
+	isClosing bool  `handover:"isClosing"` // to be disconnected at the end of the turn, or gone
+	gone      bool  `handover:"gone"`
+	dirty     bool  `handover:"-"`     // in Server.dirty
+	queueing  bool  `handover:"-"`     // in Server.queued
+	later     bool  `handover:"later"` // the request shown last stays in the ring
 
-	out      queue
+	out      queue       `handover:"out"`
 	reader   *loop.Watch `handover:"-"` // while out is in use
 	readerFD int         `handover:"-"`
 
-	throttled bool          // out is long: no requests
-	oneMore   bool          // out is long, but one request may pass
-	progress  clock.Instant // while throttled: when the client was last seen to read, or let go on
-	patience  time.Duration // while throttled: how long it may read nothing
+	throttled bool          `handover:"throttled"` // out is long: no requests
+	oneMore   bool          `handover:"oneMore"`   // out is long, but one request may pass
+	progress  clock.Instant `handover:"progress"`  // while throttled: when the client was last seen to read, or let go on
+	patience  time.Duration `handover:"patience"`  // while throttled: how long it may read nothing
 
-	lastAsked uint64 // Server.asked at the last request
+	lastAsked uint64 `handover:"lastAsked"` // Server.asked at the last request
 
 	unanswered int  `handover:"-"` // requests since the last response or event
 	coalescing bool `handover:"-"` // in Server.coalescer
 
-	procname                 string
-	sent                     uint32 // events since the queue was last empty
-	invalid, overload, drops uint64
-	base                     qbipc.Counters // values at the last ClearStats
-	usage                    usage
+	procname string         `handover:"procname"`
+	sent     uint32         `handover:"sent"` // events since the queue was last empty
+	invalid  uint64         `handover:"invalid"`
+	overload uint64         `handover:"overload"`
+	drops    uint64         `handover:"drops"`
+	base     qbipc.Counters `handover:"base"` // values at the last ClearStats
+	usage    usage          `handover:"usage"`
 }
 
 var _ service.Conn = (*conn)(nil)

@@ -32,11 +32,11 @@ type dialect interface {
 
 // shared1x is state of the node in 1.x that 3.x does not have.
 type shared1x struct {
-	diskName string   // that a quorum disk registered under
-	hasState bool     // votequorum_setstate was called
-	empty    []string // paths of objects of 1.4 that have no keys, in their order; see confdb1x
-	scratch  []byte   `handover:"-"` // for translations. One is enough for all connections, as they are copied at once
-	whole    []byte   `handover:"-"` // the same for messages made of pieces
+	diskName string   `handover:"diskName"` // that a quorum disk registered under
+	hasState bool     `handover:"hasState"` // votequorum_setstate was called
+	empty    []string `handover:"empty"`    // paths of objects of 1.4 that have no keys, in their order; see confdb1x
+	scratch  []byte   `handover:"-"`        // for translations. One is enough for all connections, as they are copied at once
+	whole    []byte   `handover:"-"`        // the same for messages made of pieces
 }
 
 // dialect returns that of a service of 1.x. root says that the client is.
@@ -85,20 +85,23 @@ func (same1x) clear()                                     {}
 // cpg1x is the closed process group service. It joins the pieces in which a client of 3.x sends a long message. If the whole
 // does not fit into a client's ring, that client cannot get it in any way.
 type cpg1x struct {
-	same1x
-	server *Server `handover:"-"`
-	parts  map[sender]*unfinished
-	begun  uint64  // messages
-	bytes  int     // memory of parts
-	done   *sender // whose message the event made last is
+	same1x `handover:"same1x"`
+	server *Server                `handover:"-"`
+	parts  map[sender]*unfinished `handover:"parts"`
+	begun  uint64                 `handover:"begun"` // messages
+	bytes  int                    `handover:"bytes"` // memory of parts
+	done   *sender                `handover:"done"`  // whose message the event made last is
 }
 
-type sender struct{ node, pid uint32 }
+type sender struct {
+	node uint32 `handover:"node"`
+	pid  uint32 `handover:"pid"`
+}
 
 // unfinished is a message of which the last piece has not come.
 type unfinished struct {
-	have  []byte
-	order uint64
+	have  []byte `handover:"have"`
+	order uint64 `handover:"order"`
 }
 
 const (
@@ -225,7 +228,9 @@ func (d *cpg1x) clear() {
 }
 
 // quorum1x is the quorum service: tracking twice is no error.
-type quorum1x struct{ same1x }
+type quorum1x struct {
+	same1x `handover:"same1x"`
+}
 
 func (d *quorum1x) request(req []byte) (engine, answer []byte) {
 	if idOf(req) > ipcmsg.QuorumReqTrackStop {
@@ -243,8 +248,8 @@ func (d *quorum1x) reply(msg []byte) []byte {
 
 // cfg1x is the configuration service. Layouts are those of 3.x under other numbers.
 type cfg1x struct {
-	same1x
-	asked int32
+	same1x `handover:"same1x"`
+	asked  int32 `handover:"asked"`
 }
 
 func (d *cfg1x) request(req []byte) (engine, answer []byte) {
@@ -319,12 +324,12 @@ func ring1x(i int, it ipcmsg.CfgInterface) ipcmsg.CfgInterface {
 // votequorum1x is the vote quorum service. Its quorum disk is the quorum device of 3.x, whose votes and time limit stand in
 // the configuration.
 type votequorum1x struct {
-	same1x
+	same1x `handover:"same1x"`
 	server *Server `handover:"-"`
-	asked  int32
-	device bool // GETINFO was about it
-	out    []byte
-	name   string // of the disk being registered
+	asked  int32   `handover:"asked"`
+	device bool    `handover:"device"` // GETINFO was about it
+	out    []byte  `handover:"out"`
+	name   string  `handover:"name"` // of the disk being registered
 }
 
 func (d *votequorum1x) request(req []byte) (engine, answer []byte) {

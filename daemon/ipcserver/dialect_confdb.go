@@ -18,32 +18,32 @@ import (
 //   - Objects that a client has made, and that have no key yet, are in shared1x.
 //   - Only tracking needs the engine, which is cmap. It has one tracker of all keys, and the dialect picks.
 type confdb1x struct {
-	same1x
+	same1x `handover:"same1x"`
 	server *Server        `handover:"-"`
-	root   bool           `handover:"-"` // the client's user
-	nodes  []node1x       // by the lower half of their handle
-	index  map[string]int `handover:"-"` // of nodes, by path
-	top    node1x         // the root of the tree
+	root   bool           `handover:"-"`     // the client's user
+	nodes  []node1x       `handover:"nodes"` // by the lower half of their handle
+	index  map[string]int `handover:"-"`     // of nodes, by path
+	top    node1x         `handover:"top"`   // the root of the tree
 
-	asked   int32 // of the engine
-	wanted  track1x
-	tracks  []track1x
-	tracker uint64 // the engine's handle
-	out     []byte `handover:"-"`
+	asked   int32     `handover:"asked"` // of the engine
+	wanted  track1x   `handover:"wanted"`
+	tracks  []track1x `handover:"tracks"`
+	tracker uint64    `handover:"tracker"` // the engine's handle
+	out     []byte    `handover:"-"`
 }
 
 // node1x is an object that the client has a handle of.
 type node1x struct {
-	path string // with the dot at its end
+	path string `handover:"path"` // with the dot at its end
 	// How far an iteration over its keys has come. Clients count, and we go on where the last key stood.
-	at   uint64
-	last string
+	at   uint64 `handover:"at"`
+	last string `handover:"last"`
 }
 
 // track1x is an object that a client tracks.
 type track1x struct {
-	path string
-	deep bool // and all below it
+	path string `handover:"path"`
+	deep bool   `handover:"deep"` // and all below it
 }
 
 // Bounds, each for one connection except the last.

@@ -57,12 +57,12 @@ func (p *pool) put(b []byte) {
 // queue holds copies of messages in order, each behind its length. Memory is taken in blocks, so that a long queue is
 // never copied and never needs twice its size.
 type queue struct {
-	pool   *pool `handover:"-"`
-	blocks [][]byte
-	head   int // offset of the oldest message in the first block
-	count  int
-	bytes  int // with lengths
-	held   int // memory of the blocks
+	pool   *pool    `handover:"-"`
+	blocks [][]byte `handover:"blocks"`
+	head   int      `handover:"head"` // offset of the oldest message in the first block
+	count  int      `handover:"count"`
+	bytes  int      `handover:"bytes"` // with lengths
+	held   int      `handover:"held"`  // memory of the blocks
 }
 
 // push appends a message given in parts.

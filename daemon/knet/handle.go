@@ -61,15 +61,15 @@ type Handle struct {
 // host is another node.
 type host struct {
 	Host   `handover:"-"`
-	handle *Handle         `handover:"-"`
-	links  [MaxLinks]*link `handover:"-"`
-	rx     *reassembly.Peer
-	told   bool          // a message has been sent to it
-	zstd   bool          // it understands zstd
-	ahead  bool          // it has sent with the encryption that is prepared here
-	heard  *link         `handover:"-"` // of the last message
-	closed clock.Instant // when its port was found closed; 0: never
-	best   int           // number of its first link in use and one, as it was told last; 0: none
+	handle *Handle          `handover:"-"`
+	links  [MaxLinks]*link  `handover:"-"`
+	rx     *reassembly.Peer `handover:"rx"`
+	told   bool             `handover:"told"`   // a message has been sent to it
+	zstd   bool             `handover:"zstd"`   // it understands zstd
+	ahead  bool             `handover:"ahead"`  // it has sent with the encryption that is prepared here
+	heard  *link            `handover:"-"`      // of the last message
+	closed clock.Instant    `handover:"closed"` // when its port was found closed; 0: never
+	best   int              `handover:"best"`   // number of its first link in use and one, as it was told last; 0: none
 }
 
 func (h *host) String() string {

@@ -14,24 +14,24 @@ import (
 
 // link is one link to one host.
 type link struct {
-	host  *host     `handover:"-"`
-	local *local    `handover:"-"`
-	addr  *net.Addr `handover:"-"` // the other end
-	live  liveness.Link
-	mtu   pathmtu.Search
-	told  int  // fragment size as it was logged last
-	alien bool // a packet that cannot be decrypted has come since the last answer
+	host  *host          `handover:"-"`
+	local *local         `handover:"-"`
+	addr  *net.Addr      `handover:"-"` // the other end
+	live  liveness.Link  `handover:"live"`
+	mtu   pathmtu.Search `handover:"mtu"`
+	told  int            `handover:"told"`  // fragment size as it was logged last
+	alien bool           `handover:"alien"` // a packet that cannot be decrypted has come since the last answer
 	// doubt is since when something on it seems to be lost; 0: it does not. Other links are better until a later ping is answered.
-	doubt  clock.Instant
-	proved clock.Instant // the last end of a doubt
+	doubt  clock.Instant `handover:"doubt"`
+	proved clock.Instant `handover:"proved"` // the last end of a doubt
 	// spared says that other links are better until spare has passed since then, as this one loses messages again and again.
-	spared bool
-	spare  time.Duration
-	narrow bool // it has been told that the path carries less than the interface
-	stats  LinkStats
+	spared bool          `handover:"spared"`
+	spare  time.Duration `handover:"spare"`
+	narrow bool          `handover:"narrow"` // it has been told that the path carries less than the interface
+	stats  LinkStats     `handover:"stats"`
 	// egressMTU is the limit that the kernel last reported for the interface towards the host, or 0. That interface need not
 	// be the one with the local address.
-	egressMTU int
+	egressMTU int `handover:"egressMTU,optional"`
 }
 
 // hasAlternative reports whether another link to the same host is up.

@@ -9,52 +9,52 @@ import (
 // of packets without encryption on the way in, as libknet counts them. The tags are names below stats.knet.nodeN.linkM.
 type LinkStats struct {
 	// The link is configured for both ends.
-	Enabled bool `stat:"enabled"`
+	Enabled bool `stat:"enabled" handover:"Enabled"`
 	// The link works.
-	Connected bool `stat:"connected"`
+	Connected bool `stat:"connected" handover:"Connected"`
 	// The largest fragment in bytes.
-	MTU           uint32 `stat:"mtu"`
-	TxDataPackets uint64 `stat:"tx_data_packets"`
-	RxDataPackets uint64 `stat:"rx_data_packets"`
-	TxDataBytes   uint64 `stat:"tx_data_bytes"`
-	RxDataBytes   uint64 `stat:"rx_data_bytes"`
-	TxPingPackets uint64 `stat:"tx_ping_packets"`
-	RxPingPackets uint64 `stat:"rx_ping_packets"`
-	TxPingBytes   uint64 `stat:"tx_ping_bytes"`
-	RxPingBytes   uint64 `stat:"rx_ping_bytes"`
-	TxPongPackets uint64 `stat:"tx_pong_packets"`
-	RxPongPackets uint64 `stat:"rx_pong_packets"`
-	TxPongBytes   uint64 `stat:"tx_pong_bytes"`
-	RxPongBytes   uint64 `stat:"rx_pong_bytes"`
+	MTU           uint32 `stat:"mtu" handover:"MTU"`
+	TxDataPackets uint64 `stat:"tx_data_packets" handover:"TxDataPackets"`
+	RxDataPackets uint64 `stat:"rx_data_packets" handover:"RxDataPackets"`
+	TxDataBytes   uint64 `stat:"tx_data_bytes" handover:"TxDataBytes"`
+	RxDataBytes   uint64 `stat:"rx_data_bytes" handover:"RxDataBytes"`
+	TxPingPackets uint64 `stat:"tx_ping_packets" handover:"TxPingPackets"`
+	RxPingPackets uint64 `stat:"rx_ping_packets" handover:"RxPingPackets"`
+	TxPingBytes   uint64 `stat:"tx_ping_bytes" handover:"TxPingBytes"`
+	RxPingBytes   uint64 `stat:"rx_ping_bytes" handover:"RxPingBytes"`
+	TxPongPackets uint64 `stat:"tx_pong_packets" handover:"TxPongPackets"`
+	RxPongPackets uint64 `stat:"rx_pong_packets" handover:"RxPongPackets"`
+	TxPongBytes   uint64 `stat:"tx_pong_bytes" handover:"TxPongBytes"`
+	RxPongBytes   uint64 `stat:"rx_pong_bytes" handover:"RxPongBytes"`
 	// Those of PMTU are probes and answers on the way in, but only probes on the way out.
-	TxPMTUPackets  uint64 `stat:"tx_pmtu_packets"`
-	RxPMTUPackets  uint64 `stat:"rx_pmtu_packets"`
-	TxPMTUBytes    uint64 `stat:"tx_pmtu_bytes"`
-	RxPMTUBytes    uint64 `stat:"rx_pmtu_bytes"`
-	TxTotalPackets uint64 `stat:"tx_total_packets"`
-	RxTotalPackets uint64 `stat:"rx_total_packets"`
-	TxTotalBytes   uint64 `stat:"tx_total_bytes"`
-	RxTotalBytes   uint64 `stat:"rx_total_bytes"`
+	TxPMTUPackets  uint64 `stat:"tx_pmtu_packets" handover:"TxPMTUPackets"`
+	RxPMTUPackets  uint64 `stat:"rx_pmtu_packets" handover:"RxPMTUPackets"`
+	TxPMTUBytes    uint64 `stat:"tx_pmtu_bytes" handover:"TxPMTUBytes"`
+	RxPMTUBytes    uint64 `stat:"rx_pmtu_bytes" handover:"RxPMTUBytes"`
+	TxTotalPackets uint64 `stat:"tx_total_packets" handover:"TxTotalPackets"`
+	RxTotalPackets uint64 `stat:"rx_total_packets" handover:"RxTotalPackets"`
+	TxTotalBytes   uint64 `stat:"tx_total_bytes" handover:"TxTotalBytes"`
+	RxTotalBytes   uint64 `stat:"rx_total_bytes" handover:"RxTotalBytes"`
 	// Datagrams that the kernel refused. Nothing is tried again, so retries are 0.
-	TxTotalErrors uint64 `stat:"tx_total_errors"`
+	TxTotalErrors uint64 `stat:"tx_total_errors" handover:"TxTotalErrors"`
 	// The C daemon shows the retries of sending under this name.
-	TxTotalRetries uint64 `stat:"rx_total_retries"`
-	TxPMTUErrors   uint32 `stat:"tx_pmtu_errors"`
-	TxPMTURetries  uint32 `stat:"tx_pmtu_retries"`
-	TxPingErrors   uint32 `stat:"tx_ping_errors"`
-	TxPingRetries  uint32 `stat:"tx_ping_retries"`
-	TxPongErrors   uint32 `stat:"tx_pong_errors"`
-	TxPongRetries  uint32 `stat:"tx_pong_retries"`
-	TxDataErrors   uint32 `stat:"tx_data_errors"`
-	TxDataRetries  uint32 `stat:"tx_data_retries"`
+	TxTotalRetries uint64 `stat:"rx_total_retries" handover:"TxTotalRetries"`
+	TxPMTUErrors   uint32 `stat:"tx_pmtu_errors" handover:"TxPMTUErrors"`
+	TxPMTURetries  uint32 `stat:"tx_pmtu_retries" handover:"TxPMTURetries"`
+	TxPingErrors   uint32 `stat:"tx_ping_errors" handover:"TxPingErrors"`
+	TxPingRetries  uint32 `stat:"tx_ping_retries" handover:"TxPingRetries"`
+	TxPongErrors   uint32 `stat:"tx_pong_errors" handover:"TxPongErrors"`
+	TxPongRetries  uint32 `stat:"tx_pong_retries" handover:"TxPongRetries"`
+	TxDataErrors   uint32 `stat:"tx_data_errors" handover:"TxDataErrors"`
+	TxDataRetries  uint32 `stat:"tx_data_retries" handover:"TxDataRetries"`
 	// Latencies are microseconds.
-	LatencyMin     uint32 `stat:"latency_min"`
-	LatencyMax     uint32 `stat:"latency_max"`
-	LatencyAve     uint32 `stat:"latency_ave"`
-	LatencySamples uint32 `stat:"latency_samples"`
+	LatencyMin     uint32 `stat:"latency_min" handover:"LatencyMin"`
+	LatencyMax     uint32 `stat:"latency_max" handover:"LatencyMax"`
+	LatencyAve     uint32 `stat:"latency_ave" handover:"LatencyAve"`
+	LatencySamples uint32 `stat:"latency_samples" handover:"LatencySamples"`
 	// The beginning counts too, as with libknet.
-	DownCount uint32 `stat:"down_count"`
-	UpCount   uint32 `stat:"up_count"`
+	DownCount uint32 `stat:"down_count" handover:"DownCount"`
+	UpCount   uint32 `stat:"up_count" handover:"UpCount"`
 }
 
 func (s *LinkStats) reset() { *s = LinkStats{DownCount: s.DownCount, UpCount: s.UpCount} }
@@ -79,37 +79,40 @@ func (l *link) counters() LinkStats {
 // HandleStats are the counters of a handle. Times are nanoseconds. The tags are names below stats.knet.handle.
 type HandleStats struct {
 	// Messages that a configured compression has left as they were.
-	TxUncompressedPackets     uint64 `stat:"tx_uncompressed_packets"`
-	TxCompressedPackets       uint64 `stat:"tx_compressed_packets"`
-	TxCompressedOriginalBytes uint64 `stat:"tx_compressed_original_bytes"`
-	TxCompressedSizeBytes     uint64 `stat:"tx_compressed_size_bytes"`
-	TxCompressTimeMin         uint64 `stat:"tx_compress_time_min"`
-	TxCompressTimeMax         uint64 `stat:"tx_compress_time_max"`
-	TxCompressTimeAve         uint64 `stat:"tx_compress_time_ave"`
-	RxCompressedPackets       uint64 `stat:"rx_compressed_packets"`
-	RxCompressedOriginalBytes uint64 `stat:"rx_compressed_original_bytes"`
-	RxCompressedSizeBytes     uint64 `stat:"rx_compressed_size_bytes"`
-	RxCompressTimeMin         uint64 `stat:"rx_compress_time_min"`
-	RxCompressTimeMax         uint64 `stat:"rx_compress_time_max"`
-	RxCompressTimeAve         uint64 `stat:"rx_compress_time_ave"`
-	TxCryptTimeMin            uint64 `stat:"tx_crypt_time_min"`
-	TxCryptTimeMax            uint64 `stat:"tx_crypt_time_max"`
-	TxCryptTimeAve            uint64 `stat:"tx_crypt_time_ave"`
-	TxCryptByteOverhead       uint64 `stat:"tx_crypt_byte_overhead"`
-	TxCryptPackets            uint64 `stat:"tx_crypt_packets"`
-	RxCryptTimeMin            uint64 `stat:"rx_crypt_time_min"`
-	RxCryptTimeMax            uint64 `stat:"rx_crypt_time_max"`
-	RxCryptTimeAve            uint64 `stat:"rx_crypt_time_ave"`
-	RxCryptPackets            uint64 `stat:"rx_crypt_packets"`
+	TxUncompressedPackets     uint64 `stat:"tx_uncompressed_packets" handover:"TxUncompressedPackets"`
+	TxCompressedPackets       uint64 `stat:"tx_compressed_packets" handover:"TxCompressedPackets"`
+	TxCompressedOriginalBytes uint64 `stat:"tx_compressed_original_bytes" handover:"TxCompressedOriginalBytes"`
+	TxCompressedSizeBytes     uint64 `stat:"tx_compressed_size_bytes" handover:"TxCompressedSizeBytes"`
+	TxCompressTimeMin         uint64 `stat:"tx_compress_time_min" handover:"TxCompressTimeMin"`
+	TxCompressTimeMax         uint64 `stat:"tx_compress_time_max" handover:"TxCompressTimeMax"`
+	TxCompressTimeAve         uint64 `stat:"tx_compress_time_ave" handover:"TxCompressTimeAve"`
+	RxCompressedPackets       uint64 `stat:"rx_compressed_packets" handover:"RxCompressedPackets"`
+	RxCompressedOriginalBytes uint64 `stat:"rx_compressed_original_bytes" handover:"RxCompressedOriginalBytes"`
+	RxCompressedSizeBytes     uint64 `stat:"rx_compressed_size_bytes" handover:"RxCompressedSizeBytes"`
+	RxCompressTimeMin         uint64 `stat:"rx_compress_time_min" handover:"RxCompressTimeMin"`
+	RxCompressTimeMax         uint64 `stat:"rx_compress_time_max" handover:"RxCompressTimeMax"`
+	RxCompressTimeAve         uint64 `stat:"rx_compress_time_ave" handover:"RxCompressTimeAve"`
+	TxCryptTimeMin            uint64 `stat:"tx_crypt_time_min" handover:"TxCryptTimeMin"`
+	TxCryptTimeMax            uint64 `stat:"tx_crypt_time_max" handover:"TxCryptTimeMax"`
+	TxCryptTimeAve            uint64 `stat:"tx_crypt_time_ave" handover:"TxCryptTimeAve"`
+	TxCryptByteOverhead       uint64 `stat:"tx_crypt_byte_overhead" handover:"TxCryptByteOverhead"`
+	TxCryptPackets            uint64 `stat:"tx_crypt_packets" handover:"TxCryptPackets"`
+	RxCryptTimeMin            uint64 `stat:"rx_crypt_time_min" handover:"RxCryptTimeMin"`
+	RxCryptTimeMax            uint64 `stat:"rx_crypt_time_max" handover:"RxCryptTimeMax"`
+	RxCryptTimeAve            uint64 `stat:"rx_crypt_time_ave" handover:"RxCryptTimeAve"`
+	RxCryptPackets            uint64 `stat:"rx_crypt_packets" handover:"RxCryptPackets"`
 }
 
 // counters are HandleStats as they are counted, and what only the log and tests know.
 type counters struct {
-	HandleStats
-	txCompress, rxCompress, txCrypt, rxCrypt times
-	refused                                  uint64 // messages that have no bytes or too many
-	unreadable                               uint64 // datagrams that no key fits
-	dropped                                  uint64 // packets that make no sense
+	HandleStats `handover:"HandleStats"`
+	txCompress  times  `handover:"txCompress"`
+	rxCompress  times  `handover:"rxCompress"`
+	txCrypt     times  `handover:"txCrypt"`
+	rxCrypt     times  `handover:"rxCrypt"`
+	refused     uint64 `handover:"refused"`    // messages that have no bytes or too many
+	unreadable  uint64 `handover:"unreadable"` // datagrams that no key fits
+	dropped     uint64 `handover:"dropped"`    // packets that make no sense
 }
 
 // Stats returns the counters of the handle.
@@ -140,7 +143,12 @@ func (h *Handle) ClearStats() {
 }
 
 // times are the extremes and the average of how long something takes.
-type times struct{ min, max, sum, count uint64 }
+type times struct {
+	min   uint64 `handover:"min"`
+	max   uint64 `handover:"max"`
+	sum   uint64 `handover:"sum"`
+	count uint64 `handover:"count"`
+}
 
 // add takes the time that n things took together.
 func (t *times) add(d time.Duration, n int) {

@@ -40,9 +40,11 @@ type Batch struct {
 
 // SendStats counts what sockets did with a batch.
 type SendStats struct {
-	Datagrams, Bytes, Calls uint64
+	Datagrams uint64 `handover:"Datagrams"`
+	Bytes     uint64 `handover:"Bytes"`
+	Calls     uint64 `handover:"Calls"`
 	// Errors counts the datagrams, or groups of them, that the kernel refused.
-	Errors uint64
+	Errors uint64 `handover:"Errors"`
 }
 
 // Run is a list of frames.

@@ -17,9 +17,11 @@ type Inbox struct {
 
 // ReceiveStats counts what sockets put into an inbox.
 type ReceiveStats struct {
-	Datagrams, Bytes, Calls uint64
+	Datagrams uint64 `handover:"Datagrams"`
+	Bytes     uint64 `handover:"Bytes"`
+	Calls     uint64 `handover:"Calls"`
 	// Truncated were larger than MaxDatagram, and are dropped.
-	Truncated uint64
+	Truncated uint64 `handover:"Truncated"`
 }
 
 // NewInbox returns an inbox for up to n messages at once. A message is a datagram, or a group of them that the kernel has

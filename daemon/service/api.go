@@ -185,11 +185,11 @@ type Scheduler = clock.Scheduler
 
 // QuorumState is the view that the quorum provider publishes.
 type QuorumState struct {
-	Quorate bool
-	Ring    totem.RingID
-	Members []totem.NodeID
+	Quorate bool           `handover:"Quorate"`
+	Ring    totem.RingID   `handover:"Ring"`
+	Members []totem.NodeID `handover:"Members"`
 	// Quiet says that clients are told later, with what comes next.
-	Quiet bool
+	Quiet bool `handover:"Quiet"`
 }
 
 // API is the daemon as an engine sees it. Every method is called on the owner goroutine.

@@ -62,27 +62,28 @@ type Router struct {
 
 	// ready becomes true with the first synchronisation, and stays so. syncing is true from the start until then, and during
 	// each later synchronisation.
-	ready, syncing bool
-	ring           totem.RingID
-	members        []totem.NodeID
+	ready   bool           `handover:"ready"`
+	syncing bool           `handover:"syncing"`
+	ring    totem.RingID   `handover:"ring"`
+	members []totem.NodeID `handover:"members"`
 
-	quorum   QuorumState
+	quorum   QuorumState `handover:"quorum"`
 	watchers []func(QuorumState)
 
-	level      Level
+	level      Level `handover:"level"`
 	levelTimer Timer
 	tokenWork  []*tokenWork `handover:"-"`
 	tokenRun   []*tokenWork `handover:"-"`
 
 	// waiting says that a request was left for later because the queue had no room for it.
-	waiting bool
+	waiting bool `handover:"waiting"`
 
-	met int // nodes that have ever been members
+	met int `handover:"met"` // nodes that have ever been members
 
-	stopping bool
-	sent     uint64 // exec messages queued
+	stopping bool   `handover:"stopping"`
+	sent     uint64 `handover:"sent"` // exec messages queued
 
-	discarded uint64 // exec messages that no handler took
+	discarded uint64 `handover:"discarded"` // exec messages that no handler took
 }
 
 // New returns a router without services.

@@ -7,13 +7,13 @@ const maxMisses = 10
 
 // scheduleMisses are the latest late turns, newest first.
 type scheduleMisses struct {
-	n    int
-	list [maxMisses]miss
+	n    int             `handover:"n"`
+	list [maxMisses]miss `handover:"list"`
 }
 
 type miss struct {
-	at    uint64 // ms since the epoch
-	delay float32
+	at    uint64  `handover:"at"` // ms since the epoch
+	delay float32 `handover:"delay"`
 }
 
 var missNames = [maxMisses]string{"0.", "1.", "2.", "3.", "4.", "5.", "6.", "7.", "8.", "9."}

@@ -10,10 +10,10 @@ import (
 
 // Service is one entry of the service list.
 type Service struct {
-	ID   int32
-	Name string
+	ID   int32  `handover:"ID"`
+	Name string `handover:"Name"`
 	// Local says that this node has the service. For a service of others the node only takes part in the barriers.
-	Local bool
+	Local bool `handover:"Local"`
 }
 
 // State is the state of the machine.
@@ -75,22 +75,22 @@ type Output struct {
 
 // processor is a member and whether its message of the present round has come.
 type processor struct {
-	id       totem.NodeID
-	received bool
+	id       totem.NodeID `handover:"id"`
+	received bool         `handover:"received"`
 }
 
 // Machine is the protocol of one node. Use New.
 type Machine struct {
 	log logsys.Logger
 
-	state   State
-	running bool // between Start and Complete or Abort
-	ring    totem.RingID
+	state   State        `handover:"state"`
+	running bool         `handover:"running"` // between Start and Complete or Abort
+	ring    totem.RingID `handover:"ring"`
 
-	saved      []totem.NodeID // members of the last transitional configuration
-	processors []processor
-	services   []Service
-	index      int // of the service being synchronised
+	saved      []totem.NodeID `handover:"saved"` // members of the last transitional configuration
+	processors []processor    `handover:"processors"`
+	services   []Service      `handover:"services"`
+	index      int            `handover:"index"` // of the service being synchronised
 
 	in  message  `handover:"-"`
 	out []Output `handover:"-"`

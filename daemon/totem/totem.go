@@ -26,8 +26,8 @@ var (
 // RingID identifies a ring: the representative that formed it and a sequence number that grows with every formation.
 // (struct memb_ring_id)
 type RingID struct {
-	Rep NodeID
-	Seq uint64
+	Rep NodeID `handover:"Rep"`
+	Seq uint64 `handover:"Seq"`
 }
 
 // String prints the ring id as corosync logs it, in hexadecimal.

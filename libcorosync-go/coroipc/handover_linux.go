@@ -15,14 +15,15 @@ func Inherit(fd int) *Listener { return &Listener{fd: fd, guard: sock.NewGuard(f
 
 // Held is a connection on its way from one server process to another, without its descriptors.
 type Held struct {
-	Client        Credentials
-	Service       int
-	Sizes         [fileCount]int
-	Write         uint32
-	Unnotified    int
-	WantWrite     bool
-	Held, Drained bool
-	Counters      Counters
+	Client     Credentials    `handover:"Client"`
+	Service    int            `handover:"Service"`
+	Sizes      [fileCount]int `handover:"Sizes"`
+	Write      uint32         `handover:"Write"`
+	Unnotified int            `handover:"Unnotified"`
+	WantWrite  bool           `handover:"WantWrite"`
+	Held       bool           `handover:"Held"`
+	Drained    bool           `handover:"Drained"`
+	Counters   Counters       `handover:"Counters"`
 }
 
 // Hold describes the connection for [Listener.Resume], and returns its descriptors. The client's files have no names any more, so the

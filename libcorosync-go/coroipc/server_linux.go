@@ -94,8 +94,12 @@ func (c *ServerConn) Service() int { return c.service }
 
 // Counters are the numbers that the stats map shows of a connection.
 type Counters struct {
-	Requests, Responses, Events, SendRetries, FlowControlChanges uint64
-	FlowControl                                                  int32
+	Requests           uint64 `handover:"Requests"`
+	Responses          uint64 `handover:"Responses"`
+	Events             uint64 `handover:"Events"`
+	SendRetries        uint64 `handover:"SendRetries"`
+	FlowControlChanges uint64 `handover:"FlowControlChanges"`
+	FlowControl        int32  `handover:"FlowControl"`
 }
 
 // Counters since the connection was made.

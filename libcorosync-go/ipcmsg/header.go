@@ -184,8 +184,8 @@ func (s Source) put(b []byte, off int, order binary.ByteOrder) {
 
 // RingID names a configuration as clients see it (16 bytes: nodeid @0, seq @8).
 type RingID struct {
-	NodeID uint32 // representative
-	Seq    uint64
+	NodeID uint32 `handover:"NodeID"` // representative
+	Seq    uint64 `handover:"Seq"`
 }
 
 func getRingID(b []byte, off int) RingID {

@@ -25,11 +25,13 @@ const ProviderMessageMax = 64 << 10
 
 // ProviderQuestion asks whether some nodes have quorum. Lines with other words are for later versions, and are skipped.
 type ProviderQuestion struct {
-	Number uint64
+	Number uint64 `handover:"Number"`
 	// Ring is the last one. Forming says that it is broken, and that the next one has no others than Members.
-	Ring                  RingID
-	Forming               bool
-	Joined, Left, Members []uint32
+	Ring    RingID   `handover:"Ring"`
+	Forming bool     `handover:"Forming"`
+	Joined  []uint32 `handover:"Joined"`
+	Left    []uint32 `handover:"Left"`
+	Members []uint32 `handover:"Members"`
 }
 
 // Append writes the question.

@@ -42,15 +42,15 @@ type View struct {
 
 // ViewChange is a ring that was formed.
 type ViewChange struct {
-	Ring    string   `json:"ring"`
-	Members []uint32 `json:"members"`
-	Joined  []uint32 `json:"joined,omitempty"`
-	Left    []uint32 `json:"left,omitempty"`
+	Ring    string   `json:"ring" handover:"Ring"`
+	Members []uint32 `json:"members" handover:"Members"`
+	Joined  []uint32 `json:"joined,omitempty" handover:"Joined"`
+	Left    []uint32 `json:"left,omitempty" handover:"Left"`
 	// Ago is when that was, Took how long there was no ring before. Both are milliseconds.
-	Ago  int64 `json:"ago_ms"`
-	Took int64 `json:"took_ms"`
+	Ago  int64 `json:"ago_ms" handover:"Ago"`
+	Took int64 `json:"took_ms" handover:"Took"`
 	// Reason is why the ring before has ended.
-	Reason string `json:"reason,omitempty"`
+	Reason string `json:"reason,omitempty" handover:"Reason"`
 }
 
 // ViewAskRequest asks all nodes for keys. Patterns are those of a shell, one in a line.

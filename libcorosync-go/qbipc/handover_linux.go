@@ -23,16 +23,19 @@ func Inherit(service string, fd int) (*Listener, error) {
 
 // Held is a connection on its way, without its descriptors.
 type Held struct {
-	Client           Credentials
-	MaxMessage       int
-	Dir              string
-	Words, Cursors   [3]uint32 // of the rings
-	Sockets          bool      // there are no rings
-	Response, Event  bool      // the client's sockets are known
-	FlowControl      int32
-	Debt, Unnotified int
-	WantWrite        bool
-	Counters         Counters
+	Client      Credentials `handover:"Client"`
+	MaxMessage  int         `handover:"MaxMessage"`
+	Dir         string      `handover:"Dir"`
+	Words       [3]uint32   `handover:"Words"`    // of the rings
+	Cursors     [3]uint32   `handover:"Cursors"`  // of the rings
+	Sockets     bool        `handover:"Sockets"`  // there are no rings
+	Response    bool        `handover:"Response"` // the client's socket is known
+	Event       bool        `handover:"Event"`    // the client's socket is known
+	FlowControl int32       `handover:"FlowControl"`
+	Debt        int         `handover:"Debt"`
+	Unnotified  int         `handover:"Unnotified"`
+	WantWrite   bool        `handover:"WantWrite"`
+	Counters    Counters    `handover:"Counters"`
 }
 
 // Hold describes the connection for [Listener.Resume], and returns its descriptors.

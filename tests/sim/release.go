@@ -24,7 +24,7 @@ const (
 var errState = errors.New("not a state in format 1")
 
 // otherRelease writes a saved state as a daemon of another release would: its types have their fields in another
-// order, and have some that nobody here knows.
+// order, and have optional ones that nobody here knows.
 func otherRelease(state []byte, rnd *rand.Rand) (out []byte, err error) {
 	defer func() {
 		// The state comes from this very process. What does not fit is a defect that the caller reports.
@@ -166,7 +166,7 @@ func (w *releaseWriter) record(t thing) {
 	if !ok {
 		w.number(uint64(len(t.shape.order)))
 		for _, at := range t.shape.order {
-			name := "ofAnotherRelease"
+			name := "ofAnotherRelease?"
 			if at >= 0 {
 				name = t.shape.names[at]
 			}

@@ -68,7 +68,7 @@ func (p *proc) succeed(saved *handover.State) {
 			return
 		}
 	}
-	s, err := handover.Restore(state, nil)
+	s, err := handover.Open(state, nil)
 	if err != nil {
 		c.violate("handover", "%v: %v", h, err)
 		return
@@ -103,7 +103,7 @@ func (p *proc) succeed(saved *handover.State) {
 		n.spy = p.spy.heir(n)
 		if err = n.node.Router().Load(n.spy); err == nil {
 			n.node.Hand(s)
-			err = s.Err()
+			err = s.Finish()
 		}
 	}
 	if err != nil {

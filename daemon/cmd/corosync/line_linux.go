@@ -149,5 +149,5 @@ func (l line) receiveState() (*handover.State, error) {
 		}
 		files = append(files, fds...)
 	}
-	return handover.Restore(data, files)
+	return handover.Open(data, files)
 }

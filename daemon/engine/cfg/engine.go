@@ -23,9 +23,9 @@ type Engine struct {
 // client is the state of one connection.
 type client struct {
 	conn     service.Conn
-	tracking bool
-	asked    bool // has asked for a shutdown
-	vote     vote
+	tracking bool `handover:"tracking"`
+	asked    bool `handover:"asked"` // has asked for a shutdown
+	vote     vote `handover:"vote"`
 }
 
 // New returns the engine.

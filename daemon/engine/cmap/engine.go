@@ -14,7 +14,7 @@ type Engine struct {
 	api service.API
 
 	version *icmap.Tracker `handover:"-"` // of totem.config_version
-	config  versionCheck
+	config  versionCheck   `handover:"config"`
 
 	// Trackers of the statistics map in the order of their registration: of the keys with a prefix, and of the value of one.
 	statsKeys, statsValues []*tracker    `handover:"-"`
@@ -28,10 +28,10 @@ type Engine struct {
 type client struct {
 	conn service.Conn
 	// stats selects the statistics map.
-	stats      bool
-	iterators  map[uint64]*iterator
-	trackers   map[uint64]*tracker
-	lastHandle uint64
+	stats      bool                 `handover:"stats"`
+	iterators  map[uint64]*iterator `handover:"iterators"`
+	trackers   map[uint64]*tracker  `handover:"trackers"`
+	lastHandle uint64               `handover:"lastHandle"`
 }
 
 // handle returns a number that the connection has not used before.

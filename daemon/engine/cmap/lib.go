@@ -181,11 +181,11 @@ func (e *Engine) setCurrentMap(c service.Conn, req []byte) {
 
 // iterator walks one of the maps. Its start is found at the first step.
 type iterator struct {
-	icmap  *icmap.Iter
-	prefix string
+	icmap  *icmap.Iter `handover:"icmap"`
+	prefix string      `handover:"prefix"`
 	// keys is the rest of the statistics map, listed at the first step: keys that go away meanwhile are passed over.
-	keys   []string
-	listed bool
+	keys   []string `handover:"keys"`
+	listed bool     `handover:"listed"`
 }
 
 func (e *Engine) iterInit(c service.Conn, req []byte) {

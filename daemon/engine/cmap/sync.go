@@ -13,10 +13,11 @@ const keyConfigVersion = "totem.config_version"
 
 // versionCheck is the comparison of configuration versions. Zero is no version.
 type versionCheck struct {
-	own, highest uint64
-	alone        bool // nobody came along from the previous ring
+	own     uint64 `handover:"own"`
+	highest uint64 `handover:"highest"`
+	alone   bool   `handover:"alone"` // nobody came along from the previous ring
 	// checked is set by the first synchronisation with others. Later differences are the administrator's doing.
-	checked bool
+	checked bool `handover:"checked"`
 }
 
 // SyncInit starts the comparison with this node's own version.

@@ -16,13 +16,13 @@ const statsPeriod = 1500 * time.Millisecond
 
 // tracker is a client's interest in a key or a prefix.
 type tracker struct {
-	cl       *client `handover:"-"`
-	instance uint64  // the client's name for it
-	key      string
-	kind     icmap.Event
+	cl       *client     `handover:"-"`
+	instance uint64      `handover:"instance"` // the client's name for it
+	key      string      `handover:"key"`
+	kind     icmap.Event `handover:"kind"`
 	// icmap is the registration, nil for statistics.
 	icmap *icmap.Tracker `handover:"-"`
-	last  icmap.Value    // of a statistic: its value when last seen
+	last  icmap.Value    `handover:"last"` // of a statistic: its value when last seen
 }
 
 func (t *tracker) prefix() bool { return t.kind&icmap.EventPrefix != 0 }

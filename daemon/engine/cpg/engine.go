@@ -27,24 +27,24 @@ type Engine struct {
 	procs   []process         `handover:"-"` // of the whole cluster, in order of node and pid
 	clients []*client         `handover:"-"` // in order of their connection; events go out to the newest first
 
-	sync syncState
+	sync syncState `handover:"sync"`
 	// departing counts the PROCLEAVEs of processes that went away that have not come back from the ring.
-	departing map[leave]int
-	leaves    []leave // to be multicast: what could not be sent when the client went
-	sending   bool    `handover:"-"` // leaves are being sent at each token
-	stopping  bool
-	awaiting  bool `handover:"-"` // for clients that are told what is safe
+	departing map[leave]int `handover:"departing"`
+	leaves    []leave       `handover:"leaves"` // to be multicast: what could not be sent when the client went
+	sending   bool          `handover:"-"`      // leaves are being sent at each token
+	stopping  bool          `handover:"stopping"`
+	awaiting  bool          `handover:"-"` // for clients that are told what is safe
 	// CRules makes the engine follow 3.1, for tests of rings of both:
 	//
 	//   - A ring that cuts a synchronisation short makes it forget who had left.
 	//   - Processes that go away are announced in the middle of a synchronisation.
 	//   - Clients are told of leaves of processes that nobody knows.
 	//   - Clients are told of a ring with the members of the one before.
-	CRules bool
+	CRules bool `handover:"CRules"`
 
-	nextHandle  uint64
-	maps        int // zero copy maps of all connections
-	mapsRefused uint64
+	nextHandle  uint64 `handover:"nextHandle"`
+	maps        int    `handover:"maps"` // zero copy maps of all connections
+	mapsRefused uint64 `handover:"mapsRefused"`
 
 	// Memory that is used again for each message: the hot path allocates nothing.
 	head    []byte    `handover:"-"` // head of an exec message or an event
@@ -52,10 +52,10 @@ type Engine struct {
 	one     [1][]byte `handover:"-"`
 	answer  []byte    `handover:"-"`
 	zeroBuf []byte    `handover:"-"`
-	refused uint64    // multicasts of clients that are in no group
-	strange uint64    // messages of nodes without a process in the group
-	bad     uint64    // exec messages that cannot be parsed
-	crowd   uint64    // processes that did not fit into the table
+	refused uint64    `handover:"refused"` // multicasts of clients that are in no group
+	strange uint64    `handover:"strange"` // messages of nodes without a process in the group
+	bad     uint64    `handover:"bad"`     // exec messages that cannot be parsed
+	crowd   uint64    `handover:"crowd"`   // processes that did not fit into the table
 }
 
 // New returns the engine.
@@ -141,26 +141,29 @@ const (
 // client is the state of one connection (struct cpg_pd).
 type client struct {
 	conn  service.Conn
-	state state
+	state state  `handover:"state"`
 	group *group `handover:"-"` // unless unjoined
-	pid   uint32
-	flags uint32
+	pid   uint32 `handover:"pid"`
+	flags uint32 `handover:"flags"`
 	// initialSent says that the initial totem configuration has been sent.
-	initialSent bool
-	finalized   bool
+	initialSent bool `handover:"initialSent"`
+	finalized   bool `handover:"finalized"`
 	// leavePID and leaveGroup come from the pending LEAVE request. Nobody has checked them.
-	leavePID   uint32
-	leaveGroup string
+	leavePID   uint32 `handover:"leavePID"`
+	leaveGroup string `handover:"leaveGroup"`
 	// transitions counts the group changes sent. partial is its value at the first fragment of a message. A change between
 	// two fragments interrupts the message.
-	transitions, partial uint64
+	transitions uint64 `handover:"transitions"`
+	partial     uint64 `handover:"partial"`
 	// sent counts the messages of a client that is told what is safe. All nodes have the first told ones. asked is what the engine waits
 	// for.
-	sent, asked, told uint64
+	sent  uint64 `handover:"sent"`
+	asked uint64 `handover:"asked"`
+	told  uint64 `handover:"told"`
 
 	iterations  map[uint64]*iteration `handover:"-"`
-	iterEntries int
-	maps        map[uint64]*zeroCopy `handover:"-"`
+	iterEntries int                   `handover:"iterEntries"`
+	maps        map[uint64]*zeroCopy  `handover:"-"`
 }
 
 // LibInit adds a connection.
@@ -208,8 +211,8 @@ func clientOf(c service.Conn) *client { return c.Data().(*client) }
 
 // leave is a PROCLEAVE with reason PROCDOWN.
 type leave struct {
-	pid   uint32
-	group string
+	pid   uint32 `handover:"pid"`
+	group string `handover:"group"`
 }
 
 // leave announces a process that went away, now or when the synchronisation is over.

@@ -18,8 +18,8 @@ type group struct {
 
 // member is a process of a group.
 type member struct {
-	node totem.NodeID
-	pid  uint32
+	node totem.NodeID `handover:"node"`
+	pid  uint32       `handover:"pid"`
 }
 
 // process is an entry of the process table (struct process_info).

@@ -10,16 +10,16 @@ import (
 
 // held is a client on its way to another process.
 type held struct {
-	client client
-	group  string
-	walks  map[uint64]walk
-	maps   map[uint64]int // sizes of its zero copy memory
+	client client          `handover:"client"`
+	group  string          `handover:"group"`
+	walks  map[uint64]walk `handover:"walks"`
+	maps   map[uint64]int  `handover:"maps"` // sizes of its zero copy memory
 }
 
 // walk is an iteration without pointers to groups.
 type walk struct {
-	entries []entry
-	next    int
+	entries []entry `handover:"entries"`
+	next    int     `handover:"next"`
 }
 
 // Hand saves the groups and the clients, or restores them.

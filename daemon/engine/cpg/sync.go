@@ -11,25 +11,26 @@ import (
 
 // syncState is the engine's memory for synchronisations.
 type syncState struct {
-	running bool // from SyncInit to SyncComplete
+	running bool `handover:"running"` // from SyncInit to SyncComplete
 
-	ring    totem.RingID
-	members []totem.NodeID // of the ring being synchronised
-	old     []totem.NodeID // as last activated
-	oldRing totem.RingID   // of old
-	left    []totem.NodeID // of old, did not come along, or not all the way
-	pending bool           // left is of a synchronisation that was not activated
+	ring    totem.RingID   `handover:"ring"`
+	members []totem.NodeID `handover:"members"` // of the ring being synchronised
+	old     []totem.NodeID `handover:"old"`     // as last activated
+	oldRing totem.RingID   `handover:"oldRing"` // of old
+	left    []totem.NodeID `handover:"left"`    // of old, did not come along, or not all the way
+	pending bool           `handover:"pending"` // left is of a synchronisation that was not activated
 
-	downlistSent, joinlistSent bool
+	downlistSent bool `handover:"downlistSent"`
+	joinlistSent bool `handover:"joinlistSent"`
 
-	collected []entry // of the joinlists, in the order received
-	gone      []entry // left while the joinlists were collected
+	collected []entry `handover:"collected"` // of the joinlists, in the order received
+	gone      []entry `handover:"gone"`      // left while the joinlists were collected
 }
 
 // entry is a process as a joinlist names it.
 type entry struct {
-	member
-	group string
+	member `handover:"member"`
+	group  string `handover:"group"`
 }
 
 // departed notes a leave that arrives during a synchronisation: the joinlist of its node, before or after, may still

@@ -24,38 +24,39 @@ const (
 // Engine is the quorum provider as the daemon sees it.
 type Engine struct {
 	api  service.API
-	name string
+	name string `handover:"name"`
 	send func(question []byte)
-	over bool
+	over bool `handover:"over"`
 
 	// about is what the program is asked now. Its ring is the last one.
-	about ipcmsg.ProviderQuestion
-	left  []uint32 // of the transitional configuration
+	about ipcmsg.ProviderQuestion `handover:"about"`
+	left  []uint32                `handover:"left"` // of the transitional configuration
 	// ring and members are those that clients are told. changing says that the ring is broken, or is being synchronised.
-	ring     totem.RingID
-	members  []totem.NodeID
-	changing bool
+	ring     totem.RingID   `handover:"ring"`
+	members  []totem.NodeID `handover:"members"`
+	changing bool           `handover:"changing"`
 
-	first   uint64 // number of the first question whose answer counts: about this membership, and not too old
-	known   bool   // the program has answered one of them since, and lives
-	quorate bool   // its answer
-	reason  string
-	open    bool // a question has no answer yet
-	silent  bool // it had none for too long
+	first   uint64 `handover:"first"`   // number of the first question whose answer counts: about this membership, and not too old
+	known   bool   `handover:"known"`   // the program has answered one of them since, and lives
+	quorate bool   `handover:"quorate"` // its answer
+	reason  string `handover:"reason"`
+	open    bool   `handover:"open"`   // a question has no answer yet
+	silent  bool   `handover:"silent"` // it had none for too long
 
-	told decision
+	told decision `handover:"told"`
 
 	// When something is to be done; zero is never.
-	askAt    clock.Instant // ask again
-	silentAt clock.Instant // the open question has been open for too long
-	tellAt   clock.Instant // tell clients of a loss
+	askAt    clock.Instant `handover:"askAt"`    // ask again
+	silentAt clock.Instant `handover:"silentAt"` // the open question has been open for too long
+	tellAt   clock.Instant `handover:"tellAt"`   // tell clients of a loss
 	alarm    service.Timer
 }
 
 // decision is what clients that follow the quorum have heard.
 type decision struct {
-	once, quorate bool
-	ring          totem.RingID
+	once    bool         `handover:"once"`
+	quorate bool         `handover:"quorate"`
+	ring    totem.RingID `handover:"ring"`
 }
 
 // New returns the engine. send hands a question to the program, and also to one that is started later.

@@ -193,7 +193,7 @@ func TestHandover(t *testing.T) {
 	p.heard = nil
 	saved := handover.Save()
 	p.e.Hand(saved, nil)
-	state, err := handover.Restore(saved.Bytes(), nil)
+	state, err := handover.Open(saved.Bytes(), nil)
 	if err != nil || saved.Err() != nil {
 		t.Fatal(err, saved.Err())
 	}

@@ -13,19 +13,23 @@ import (
 type Engine struct {
 	api service.API
 	// provider is the name of the quorum provider, "" for none. load loads it.
-	provider string
+	provider string `handover:"provider"`
 	load     func() error
 
-	quorate bool
-	told    bool // what clients were told
+	quorate bool `handover:"quorate"`
+	told    bool `handover:"told"` // what clients were told
 	// view and viewRing are the provider's; empty without one.
-	view     []uint32
-	viewRing totem.RingID
+	view     []uint32     `handover:"view"`
+	viewRing totem.RingID `handover:"viewRing"`
 
 	// The membership lists of the sync engine. old was activated last, with the ring oldRing.
-	member, old, joined, left []uint32
-	pending                   bool // left is of a synchronisation that was not activated
-	syncRing, oldRing         totem.RingID
+	member   []uint32     `handover:"member"`
+	old      []uint32     `handover:"old"`
+	joined   []uint32     `handover:"joined"`
+	left     []uint32     `handover:"left"`
+	pending  bool         `handover:"pending"` // left is of a synchronisation that was not activated
+	syncRing totem.RingID `handover:"syncRing"`
+	oldRing  totem.RingID `handover:"oldRing"`
 
 	trackers []*client `handover:"-"` // newest first: events go out in that order
 	scratch  []byte    `handover:"-"`
@@ -34,9 +38,9 @@ type Engine struct {
 // client is the state of one connection.
 type client struct {
 	conn     service.Conn
-	model    uint32
-	flags    uint32
-	tracking bool
+	model    uint32 `handover:"model"`
+	flags    uint32 `handover:"flags"`
+	tracking bool   `handover:"tracking"`
 }
 
 // New returns the engine for a cluster with this quorum provider; "" means that every partition is quorate. Init calls load,

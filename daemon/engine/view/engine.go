@@ -41,8 +41,8 @@ var secret = map[string]bool{"totem.key": true}
 
 // change is a ring that was formed.
 type change struct {
-	What ipcmsg.ViewChange
-	At   clock.Instant
+	What ipcmsg.ViewChange `handover:"What"`
+	At   clock.Instant     `handover:"At"`
 }
 
 // Engine is the view service.

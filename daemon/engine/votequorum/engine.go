@@ -46,11 +46,11 @@ const (
 
 // node is one node that was ever seen.
 type node struct {
-	id       totem.NodeID
-	state    nodeState
-	votes    uint32
-	expected uint32
-	flags    uint32 // ipcmsg.VotequorumNode...
+	id       totem.NodeID `handover:"id"`
+	state    nodeState    `handover:"state"`
+	votes    uint32       `handover:"votes"`
+	expected uint32       `handover:"expected"`
+	flags    uint32       `handover:"flags"` // ipcmsg.VotequorumNode...
 }
 
 func (n *node) has(flag uint32) bool { return n.flags&flag != 0 }
@@ -81,62 +81,65 @@ type Engine struct {
 	store BarrierStore
 
 	// The node table: us is in nodes, qdevice is not. nodes ascend by id.
-	us      *node
-	qdevice *node
+	us      *node   `handover:"us"`
+	qdevice *node   `handover:"qdevice"`
 	nodes   []*node `handover:"-"`
 	// listed has the same nodes in the order of the client's node list, see list.
 	listed []*node `handover:"-"`
 
 	// The decision.
-	quorum  uint32
-	quorate bool
-	told    bool           // what clients are told when they ask
-	lost    bool           // clients are told that there is none, whatever quorate is, until a synchronisation has decided
-	tooFew  bool           // the members of ring cannot be quorate
-	around  []totem.NodeID // who can have votes for it, see weigh
+	quorum  uint32         `handover:"quorum"`
+	quorate bool           `handover:"quorate"`
+	told    bool           `handover:"told"`   // what clients are told when they ask
+	lost    bool           `handover:"lost"`   // clients are told that there is none, whatever quorate is, until a synchronisation has decided
+	tooFew  bool           `handover:"tooFew"` // the members of ring cannot be quorate
+	around  []totem.NodeID `handover:"around"` // who can have votes for it, see weigh
 	// ring and members are those of the last SyncInit, previous the members before it.
-	ring              totem.RingID
-	members, previous []totem.NodeID
+	ring     totem.RingID   `handover:"ring"`
+	members  []totem.NodeID `handover:"members"`
+	previous []totem.NodeID `handover:"previous"`
 
 	// Modes, see config.go.
-	twoNode             bool
-	waitForAll          bool
-	waitForAllAutoset   bool // not configured: follows twoNode
-	waitForAllStatus    bool // still waiting
-	lastManStanding     bool
-	lmsWindow           time.Duration
-	allowDownscale      bool
-	evBarrier           uint32
-	evTracking          bool
-	evTrackingBarrier   uint32
-	tie, configuredTie  tieBreaker
-	tieList             []totem.NodeID
-	lowest, highest     totem.NodeID // over the last quorate membership
-	lowestSet           bool
-	qdeviceCanOperate   bool
-	qdeviceMasterWins   bool
-	qdeviceTimeout      time.Duration
-	qdeviceSyncTimeout  time.Duration
-	qdeviceName         string
-	qdeviceRegistration service.Conn // a registration that waits for its own message
+	twoNode             bool           `handover:"twoNode"`
+	waitForAll          bool           `handover:"waitForAll"`
+	waitForAllAutoset   bool           `handover:"waitForAllAutoset"` // not configured: follows twoNode
+	waitForAllStatus    bool           `handover:"waitForAllStatus"`  // still waiting
+	lastManStanding     bool           `handover:"lastManStanding"`
+	lmsWindow           time.Duration  `handover:"lmsWindow"`
+	allowDownscale      bool           `handover:"allowDownscale"`
+	evBarrier           uint32         `handover:"evBarrier"`
+	evTracking          bool           `handover:"evTracking"`
+	evTrackingBarrier   uint32         `handover:"evTrackingBarrier"`
+	tie                 tieBreaker     `handover:"tie"`
+	configuredTie       tieBreaker     `handover:"configuredTie"`
+	tieList             []totem.NodeID `handover:"tieList"`
+	lowest              totem.NodeID   `handover:"lowest"`  // over the last quorate membership
+	highest             totem.NodeID   `handover:"highest"` // over the last quorate membership
+	lowestSet           bool           `handover:"lowestSet"`
+	qdeviceCanOperate   bool           `handover:"qdeviceCanOperate"`
+	qdeviceMasterWins   bool           `handover:"qdeviceMasterWins"`
+	qdeviceTimeout      time.Duration  `handover:"qdeviceTimeout"`
+	qdeviceSyncTimeout  time.Duration  `handover:"qdeviceSyncTimeout"`
+	qdeviceName         string         `handover:"qdeviceName"`
+	qdeviceRegistration service.Conn   // a registration that waits for its own message
 
-	lmsTimer  timer
-	lmsDue    bool // the window ended in the synchronisation that is under way
-	lmsCounts bool // the nodes that are left in it have quorum
+	lmsTimer  timer `handover:"lmsTimer"`
+	lmsDue    bool  `handover:"lmsDue"`    // the window ended in the synchronisation that is under way
+	lmsCounts bool  `handover:"lmsCounts"` // the nodes that are left in it have quorum
 	// CRules makes the engine follow 3.1 where it differs: last_man_standing, and when quorum is lost. For tests of rings of both.
-	CRules       bool
-	qdeviceTimer timer
-	agreement    timer // until when newcomers may uphold the quorum, see weigh
-	notice       timer // runs from a loss until clients are told
-	noticeDue    bool  // it ended in the synchronisation that is under way
-	noticed      bool  // clients were told in it
+	CRules       bool  `handover:"CRules"`
+	qdeviceTimer timer `handover:"qdeviceTimer"`
+	agreement    timer `handover:"agreement"` // until when newcomers may uphold the quorum, see weigh
+	notice       timer `handover:"notice"`    // runs from a loss until clients are told
+	noticeDue    bool  `handover:"noticeDue"` // it ended in the synchronisation that is under way
+	noticed      bool  `handover:"noticed"`   // clients were told in it
 
 	// The sync in progress.
-	syncing      bool
-	nodeInfoSent bool
-	waitForPoll  bool
+	syncing      bool `handover:"syncing"`
+	nodeInfoSent bool `handover:"nodeInfoSent"`
+	waitForPoll  bool `handover:"waitForPoll"`
 
-	extra extraInfo // see extra.go
+	extra extraInfo `handover:"extra"` // see extra.go
 	// KnowsExtraInfo, optional, tells whether the library of a client process knows events of extra information: later, and
 	// on the owner goroutine.
 	KnowsExtraInfo func(pid int, then func(knows bool))
@@ -160,13 +163,13 @@ type logger interface {
 // client is the state of one connection.
 type client struct {
 	conn     service.Conn
-	tracking bool
-	context  uint64
-	gone     bool
+	tracking bool   `handover:"tracking"`
+	context  uint64 `handover:"context"`
+	gone     bool   `handover:"gone"`
 
-	library     library // see library.go, with the next two
-	held        [][]byte
-	heldTooMany bool
+	library     library  `handover:"library"` // see library.go, with the next two
+	held        [][]byte `handover:"held"`
+	heldTooMany bool     `handover:"heldTooMany"`
 }
 
 // New returns the engine. store may be nil if expected_votes_tracking need not survive a restart.

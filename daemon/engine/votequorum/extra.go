@@ -16,8 +16,8 @@ import (
 // Client libraries before corosync 3.2 end their dispatch with an error when they are told of it. So
 // trackers hear nothing unless there is information, or was.
 type extraInfo struct {
-	own  []byte                  // of the local device, from the request on
-	told map[totem.NodeID][]byte // of all nodes, as their messages came in order
+	own  []byte                  `handover:"own"`  // of the local device, from the request on
+	told map[totem.NodeID][]byte `handover:"told"` // of all nodes, as their messages came in order
 }
 
 // flag makes the flags of this node's votes say whether its device has information.

@@ -9,7 +9,7 @@ import (
 
 // timer is a call to come that knows when.
 type timer struct {
-	due  clock.Instant
+	due  clock.Instant `handover:"due"`
 	call service.Timer // nil unless it runs
 }
 

@@ -9,26 +9,26 @@ import (
 // Timers are the parameters of a link.
 type Timers struct {
 	// Interval is the time between pings.
-	Interval time.Duration
+	Interval time.Duration `handover:"Interval"`
 	// Timeout is the time without an answer until the link is down.
-	Timeout time.Duration
+	Timeout time.Duration `handover:"Timeout"`
 	// PongCount is how many answers a link needs before the one that takes it up.
-	PongCount int
+	PongCount int `handover:"PongCount"`
 	// Precision is the number of samples in the average latency.
-	Precision int
+	Precision int `handover:"Precision"`
 }
 
 // Link is one link to one peer. The zero value has no timers; see SetTimers.
 type Link struct {
-	Latency Latency
+	Latency Latency `handover:"Latency"`
 
-	timers  Timers
-	up      bool
-	once    bool          // it has been up
-	answers int           // since it was down
-	pinged  clock.Instant // 0: never, or a ping is wanted now
-	ponged  clock.Instant // 0: no answer since it was down
-	follows bool          // the last ping went out with an answer
+	timers  Timers        `handover:"timers"`
+	up      bool          `handover:"up"`
+	once    bool          `handover:"once"`    // it has been up
+	answers int           `handover:"answers"` // since it was down
+	pinged  clock.Instant `handover:"pinged"`  // 0: never, or a ping is wanted now
+	ponged  clock.Instant `handover:"ponged"`  // 0: no answer since it was down
+	follows bool          `handover:"follows"` // the last ping went out with an answer
 }
 
 // SetTimers changes the parameters. The state stays.
@@ -143,10 +143,11 @@ func (l *Link) Next() clock.Instant {
 // Latency is the time from a ping to its answer, in whole microseconds as libknet counts it.
 type Latency struct {
 	// Samples are those in the average, at most the precision.
-	Samples uint32
+	Samples uint32 `handover:"Samples"`
 	// Min and Max are those of the average.
-	Min, Max uint32
-	average  int64
+	Min     uint32 `handover:"Min"`
+	Max     uint32 `handover:"Max"`
+	average int64  `handover:"average"`
 }
 
 // Average returns the average.

@@ -99,14 +99,15 @@ func putHeader(p []byte, t Type, node uint16) {
 //	12  u8   number of this fragment from 1 on; 0 when there is one
 //	13  i8   channel
 type DataHeader struct {
-	Seq uint16
+	Seq uint16 `handover:"Seq"`
 	// Compress is the number of the compression, 0 for none.
-	Compress uint8
+	Compress uint8 `handover:"Compress"`
 	// Broadcast says that the message goes to all nodes.
-	Broadcast bool
+	Broadcast bool `handover:"Broadcast"`
 	// Fragments is 1 to MaxFragments, and Fragment 1 to Fragments.
-	Fragments, Fragment uint8
-	Channel             uint8
+	Fragments uint8 `handover:"Fragments"`
+	Fragment  uint8 `handover:"Fragment"`
+	Channel   uint8 `handover:"Channel"`
 }
 
 // Put writes a Data header of node to p, which has room for DataLen bytes.

@@ -20,33 +20,33 @@ const (
 
 // Settings of a link.
 type Settings struct {
-	IPv6 bool
+	IPv6 bool `handover:"IPv6"`
 	// Interface is the MTU of the own interface; 0 if it is not known.
-	Interface int
+	Interface int `handover:"Interface"`
 	// Fixed is the size that the configuration gives; 0 finds it out.
-	Fixed int
+	Fixed int `handover:"Fixed"`
 	// Interval is the time from one check to the next.
-	Interval time.Duration
-	Envelope Envelope
+	Interval time.Duration `handover:"Interval"`
+	Envelope Envelope      `handover:"Envelope"`
 }
 
 // Search is the path MTU of one link. All sizes in it are those of IP packets. The zero value has no settings; see Set.
 type Search struct {
-	set Settings
+	set Settings `handover:"set"`
 
-	good int // the largest that was answered, or the safe one
-	bad  int // the smallest that was not; 0: none
+	good int `handover:"good"` // the largest that was answered, or the safe one
+	bad  int `handover:"bad"`  // the smallest that was not; 0: none
 
-	search  bool          // a search is under way, or a check of good
-	full    bool          // it is a search from the top
-	wanted  int           // the size that it wants to know about; 0: it is at its end
-	try     int           // of wanted
-	asked   int           // wanted as the probe in flight says it; 0: none is
-	until   clock.Instant // the answer is late then
-	next    clock.Instant // of the next search; 0: at once
-	pause   time.Duration // before the next search
-	checked clock.Instant // the last check of good
-	used    bool          // a packet of full size has been sent since
+	search  bool          `handover:"search"`  // a search is under way, or a check of good
+	full    bool          `handover:"full"`    // it is a search from the top
+	wanted  int           `handover:"wanted"`  // the size that it wants to know about; 0: it is at its end
+	try     int           `handover:"try"`     // of wanted
+	asked   int           `handover:"asked"`   // wanted as the probe in flight says it; 0: none is
+	until   clock.Instant `handover:"until"`   // the answer is late then
+	next    clock.Instant `handover:"next"`    // of the next search; 0: at once
+	pause   time.Duration `handover:"pause"`   // before the next search
+	checked clock.Instant `handover:"checked"` // the last check of good
+	used    bool          `handover:"used"`    // a packet of full size has been sent since
 }
 
 // Set changes the settings. What is known of the path stays unless it cannot be true any more.

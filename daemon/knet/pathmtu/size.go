@@ -1,7 +1,11 @@
 package pathmtu
 
 // Envelope is what encryption adds to a packet, in bytes. The zero value is that of clear packets.
-type Envelope struct{ Salt, Block, Hash int }
+type Envelope struct {
+	Salt  int `handover:"Salt"`
+	Block int `handover:"Block"`
+	Hash  int `handover:"Hash"`
+}
 
 // largestHeader is the largest header of a packet. Sizes leave room for it although that of a Data is smaller, as
 // those of libknet do.

@@ -54,26 +54,26 @@ func (p *Pool) Put(message []byte) {
 type Peer struct {
 	pool *Pool `handover:"-"`
 
-	last    uint16 // upper end of the window; 0: nothing has come
-	seen    table  // complete
-	begun   table  // has had a buffer
-	partial []partial
-	clock   uint64 // counts fragments, for the age of partial messages
+	last    uint16    `handover:"last"`  // upper end of the window; 0: nothing has come
+	seen    table     `handover:"seen"`  // complete
+	begun   table     `handover:"begun"` // has had a buffer
+	partial []partial `handover:"partial"`
+	clock   uint64    `handover:"clock"` // counts fragments, for the age of partial messages
 
-	gotData bool // since the last untimed Ping
-	untimed uint16
+	gotData bool   `handover:"gotData"` // since the last untimed Ping
+	untimed uint16 `handover:"untimed"`
 }
 
 // partial is a message of which fragments are missing.
 type partial struct {
-	packet.DataHeader // of the first that came
-	touched           uint64
-	at                clock.Instant // of the last fragment
-	got               uint8
-	have              [4]uint64 // fragments that have come
-	size              int       // of all fragments but the last; 0: none has come
-	last              int       // size of the last one; 0: it has not come
-	buf               []byte
+	packet.DataHeader `handover:"DataHeader"` // of the first that came
+	touched           uint64                  `handover:"touched"`
+	at                clock.Instant           `handover:"at"` // of the last fragment
+	got               uint8                   `handover:"got"`
+	have              [4]uint64               `handover:"have"` // fragments that have come
+	size              int                     `handover:"size"` // of all fragments but the last; 0: none has come
+	last              int                     `handover:"last"` // size of the last one; 0: it has not come
+	buf               []byte                  `handover:"buf"`
 }
 
 // New returns a peer of which nothing is known.

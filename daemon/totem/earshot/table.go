@@ -12,31 +12,31 @@ import (
 
 // Table is what one node knows of who hears whom.
 type Table struct {
-	Self totem.NodeID
+	Self totem.NodeID `handover:"Self"`
 	// Window is how long a node must be silent for another that is listening.
-	Window time.Duration
+	Window time.Duration `handover:"Window"`
 	// Life is how long word of a node is good for.
-	Life time.Duration
+	Life time.Duration `handover:"Life"`
 	// Consensus is how long a node that hears nobody counts on its last ring. The others do not go on without it before.
-	Consensus time.Duration
+	Consensus time.Duration `handover:"Consensus"`
 
-	calling clock.Instant // since when this node sends what all can hear; 0 if it does not
-	nodes   []node        // in ascending order, without this one
-	last    question
+	calling clock.Instant `handover:"calling"` // since when this node sends what all can hear; 0 if it does not
+	nodes   []node        `handover:"nodes"`   // in ascending order, without this one
+	last    question      `handover:"last"`
 }
 
 // node is another node.
 type node struct {
-	id      totem.NodeID
-	heard   clock.Instant // the last frame from it
-	since   clock.Instant // the first one of those without a gap
-	said    clock.Instant // when it said the following
-	calling time.Duration
-	ring    totem.RingID
-	strange bool
-	onRing  bool
-	deaf    []totem.NodeID
-	unseen  bool // only others, or the configuration, name it
+	id      totem.NodeID   `handover:"id"`
+	heard   clock.Instant  `handover:"heard"` // the last frame from it
+	since   clock.Instant  `handover:"since"` // the first one of those without a gap
+	said    clock.Instant  `handover:"said"`  // when it said the following
+	calling time.Duration  `handover:"calling"`
+	ring    totem.RingID   `handover:"ring"`
+	strange bool           `handover:"strange"`
+	onRing  bool           `handover:"onRing"`
+	deaf    []totem.NodeID `handover:"deaf"`
+	unseen  bool           `handover:"unseen"` // only others, or the configuration, name it
 }
 
 // Listen sets the times for nodes that call at an interval.
@@ -267,12 +267,12 @@ func (t *Table) Silent(now clock.Instant, id totem.NodeID, since clock.Instant) 
 // Apart is what follows for this node.
 type Apart struct {
 	// With are the nodes that it should form a ring with, itself included.
-	With []totem.NodeID
+	With []totem.NodeID `handover:"With"`
 	// Shut are the nodes that it must refuse meanwhile, and Rings those that they are on.
-	Shut  []totem.NodeID
-	Rings []totem.RingID
+	Shut  []totem.NodeID `handover:"Shut"`
+	Rings []totem.RingID `handover:"Rings"`
 	// Pairs are the reason: the first does not hear the second.
-	Pairs [][2]totem.NodeID
+	Pairs [][2]totem.NodeID `handover:"Pairs"`
 }
 
 // Apart computes who should be on this node's ring. Shut is empty where all hear each other, or as long as that is not known. id and
@@ -341,10 +341,10 @@ func (t *Table) unheardBy(now clock.Instant, id totem.NodeID, nodes, ring []tote
 
 // question is what the sets follow from. It mostly stays the same for minutes, and is asked with each frame.
 type question struct {
-	nodes [2][]totem.NodeID // before and now
-	reps  [2][]totem.NodeID // of their last rings: while rings come and go in quick succession, nodes know different numbers
-	pairs [2][][2]totem.NodeID
-	given Apart // the answer to the one before
+	nodes [2][]totem.NodeID    `handover:"nodes"` // before and now
+	reps  [2][]totem.NodeID    `handover:"reps"`  // of their last rings: while rings come and go in quick succession, nodes know different numbers
+	pairs [2][][2]totem.NodeID `handover:"pairs"`
+	given Apart                `handover:"given"` // the answer to the one before
 }
 
 // answer returns the set of a node, and the pairs.

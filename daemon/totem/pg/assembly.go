@@ -4,9 +4,9 @@ import "github.com/corosync-go/corosync/daemon/totem"
 
 // assembly is the partial message of one sender in one of the two streams.
 type assembly struct {
-	data []byte // the fragments so far; nil when there are none
-	last uint8  // fragment number that the next frame must continue, 0 = it must start a message
-	skip bool   // the message cannot be put together: ignore the rest of it
+	data []byte `handover:"data"` // the fragments so far; nil when there are none
+	last uint8  `handover:"last"` // fragment number that the next frame must continue, 0 = it must start a message
+	skip bool   `handover:"skip"` // the message cannot be put together: ignore the rest of it
 }
 
 type assemblySet map[totem.NodeID]*assembly

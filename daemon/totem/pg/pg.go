@@ -68,41 +68,41 @@ type Config struct {
 
 // Stats counts what passed. All values only grow.
 type Stats struct {
-	Messages      uint64 // accepted by Queue
-	Bytes         uint64 // of those, without group header
-	Refused       uint64 // by Queue, for lack of room or size
-	Frames        uint64 // handed out by Next
-	FramesResent  uint64 // of those, again, because a switch came into the middle of a message
-	Received      uint64 // frames passed to Receive
-	Malformed     uint64 // of those, ignored because lengths did not add up
-	Delivered     uint64 // messages delivered
-	Broken        uint64 // partial messages lost because the frame did not continue the one before
-	Late          uint64 // frames of the transitional stream that came behind the end of a synchronisation
-	Oversize      uint64 // messages dropped because they exceeded the assembly bound
-	BadGroup      uint64 // messages dropped because the group header was malformed
-	Unmatched     uint64 // messages dropped because nobody here is in their groups
-	PartialsFreed uint64 // partial messages dropped because their sender left
+	Messages      uint64 `handover:"Messages"`      // accepted by Queue
+	Bytes         uint64 `handover:"Bytes"`         // of those, without group header
+	Refused       uint64 `handover:"Refused"`       // by Queue, for lack of room or size
+	Frames        uint64 `handover:"Frames"`        // handed out by Next
+	FramesResent  uint64 `handover:"FramesResent"`  // of those, again, because a switch came into the middle of a message
+	Received      uint64 `handover:"Received"`      // frames passed to Receive
+	Malformed     uint64 `handover:"Malformed"`     // of those, ignored because lengths did not add up
+	Delivered     uint64 `handover:"Delivered"`     // messages delivered
+	Broken        uint64 `handover:"Broken"`        // partial messages lost because the frame did not continue the one before
+	Late          uint64 `handover:"Late"`          // frames of the transitional stream that came behind the end of a synchronisation
+	Oversize      uint64 `handover:"Oversize"`      // messages dropped because they exceeded the assembly bound
+	BadGroup      uint64 `handover:"BadGroup"`      // messages dropped because the group header was malformed
+	Unmatched     uint64 `handover:"Unmatched"`     // messages dropped because nobody here is in their groups
+	PartialsFreed uint64 `handover:"PartialsFreed"` // partial messages dropped because their sender left
 }
 
 // PG is the layer of one node. It allocates in New; later only when a queue is longer than ever before, or a sender's first
 // large message arrives.
 type PG struct {
 	// Stats may be read at any time by the owner goroutine.
-	Stats Stats
+	Stats Stats `handover:"Stats"`
 
 	cfg    Config `handover:"-"`
-	netMTU int
-	slots  int // of each queue
+	netMTU int    `handover:"netMTU"`
+	slots  int    `handover:"slots"` // of each queue
 
-	ordinary     stream
-	transitional stream
-	peers        [2]uint8 // fragment that receivers wait for, in their ordinary and transitional set
-	sendTrans    bool     // Queue uses the transitional stream
-	reserved     int      // slots; starts at 1 as in C
-	level        Level
-	receiveTrans bool // Receive uses the transitional set
-	ordinarySet  assemblySet
-	transSet     assemblySet
+	ordinary     stream      `handover:"ordinary"`
+	transitional stream      `handover:"transitional"`
+	peers        [2]uint8    `handover:"peers"`     // fragment that receivers wait for, in their ordinary and transitional set
+	sendTrans    bool        `handover:"sendTrans"` // Queue uses the transitional stream
+	reserved     int         `handover:"reserved"`  // slots; starts at 1 as in C
+	level        Level       `handover:"level"`
+	receiveTrans bool        `handover:"receiveTrans"` // Receive uses the transitional set
+	ordinarySet  assemblySet `handover:"ordinarySet"`
+	transSet     assemblySet `handover:"transSet"`
 	buffers      bufferPool  `handover:"-"`
 	freeAssembly []*assembly `handover:"-"`
 }

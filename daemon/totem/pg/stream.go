@@ -18,28 +18,32 @@ import (
 //
 // Between first and next are the frames that were sent of a message which is not sent completely; see PG.SendTransitional.
 type stream struct {
-	mtu    int      // size of a slot
-	frame  int      `handover:"-"` // how much of it is used, at most: the same in both streams, see PG.SetFrame
-	shift  int      // a block has 1<<shift slots
-	blocks []*block // nil until one of their slots is used
-	slots  int      // number of slots
-	limit  int      // of those, what messages may count on; the others are for frames that are kept
-	whole  bool     // messages that fit into one frame are not cut, larger ones start their own frame
+	mtu    int      `handover:"mtu"`    // size of a slot
+	frame  int      `handover:"-"`      // how much of it is used, at most: the same in both streams, see PG.SetFrame
+	shift  int      `handover:"shift"`  // a block has 1<<shift slots
+	blocks []*block `handover:"blocks"` // nil until one of their slots is used
+	slots  int      `handover:"slots"`  // number of slots
+	limit  int      `handover:"limit"`  // of those, what messages may count on; the others are for frames that are kept
+	whole  bool     `handover:"whole"`  // messages that fit into one frame are not cut, larger ones start their own frame
 
-	first, next, head int // indexes into slots
-	kept, queued      int // frames from first to next, from next to head
+	// indexes into slots
+	first  int `handover:"first"`
+	next   int `handover:"next"`
+	head   int `handover:"head"`
+	kept   int `handover:"kept"`   // frames from first to next
+	queued int `handover:"queued"` // frames from next to head
 
-	pieces   int   // complete pieces in the slot being packed
-	size     int   // data bytes in the slot being packed
-	piece    int   // of those, bytes of the last piece
-	fragCont uint8 // continuation of the slot being packed
-	nextFrag uint8 // number of the next fragment
+	pieces   int   `handover:"pieces"`   // complete pieces in the slot being packed
+	size     int   `handover:"size"`     // data bytes in the slot being packed
+	piece    int   `handover:"piece"`    // of those, bytes of the last piece
+	fragCont uint8 `handover:"fragCont"` // continuation of the slot being packed
+	nextFrag uint8 `handover:"nextFrag"` // number of the next fragment
 
-	cut  bool  // the last frame sent ended in the middle of a message
-	last uint8 // fragment number of it as it was sent
+	cut  bool  `handover:"cut"`  // the last frame sent ended in the middle of a message
+	last uint8 `handover:"last"` // fragment number of it as it was sent
 	// turn, unless zero, is the fragment number given last: numbers are then given as frames are sent, from highFrag to 255
 	// in turn. Receivers only compare them.
-	turn uint8
+	turn uint8 `handover:"turn"`
 }
 
 // highFrag is above the numbers that the ordinary stream uses for all but the longest messages. A frame of the transitional
@@ -49,8 +53,8 @@ const highFrag = 128
 
 // block is a number of slots whose memory is taken at once.
 type block struct {
-	mem   []byte
-	slots []slot
+	mem   []byte `handover:"mem"`
+	slots []slot `handover:"slots"`
 }
 
 // A block has at most 1<<maxShift slots, and fewer where they would take more than blockSize bytes: with knet, one.
@@ -61,11 +65,13 @@ const (
 
 // slot describes one closed frame.
 type slot struct {
-	size         int // data bytes
-	pieces       int
-	guarantee    totem.Guarantee
-	frag, cont   uint8
-	sent, resent bool
+	size      int             `handover:"size"` // data bytes
+	pieces    int             `handover:"pieces"`
+	guarantee totem.Guarantee `handover:"guarantee"`
+	frag      uint8           `handover:"frag"`
+	cont      uint8           `handover:"cont"`
+	sent      bool            `handover:"sent"`
+	resent    bool            `handover:"resent"`
 }
 
 func (s *stream) init(mtu, slots int) {

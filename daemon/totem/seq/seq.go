@@ -11,7 +11,9 @@ const (
 
 // Num is a sequence number. It wraps around after 2^32-1. Two numbers are the same if they are == to each other; every
 // other comparison goes through LT and LTE. The zero value is the number 0.
-type Num struct{ n uint32 }
+type Num struct {
+	n uint32 `handover:"n"`
+}
 
 // New returns the sequence number with the wire value n.
 func New(n uint32) Num { return Num{n} }

@@ -7,9 +7,9 @@ import (
 // flowControl is this node's share of the running sums in the token, with the names of the paper. Each node replaces what it
 // contributed in its last visit.
 type flowControl struct {
-	trc uint32 // messages sent in the last visit
-	pbl uint32 // backlog in the last visit
-	cbl uint32 // backlog now
+	trc uint32 `handover:"trc"` // messages sent in the last visit
+	pbl uint32 `handover:"pbl"` // backlog in the last visit
+	cbl uint32 `handover:"cbl"` // backlog now
 }
 
 // others is what the other nodes have sent in the last rotation.

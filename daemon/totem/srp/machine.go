@@ -15,123 +15,128 @@ import (
 // Machine is the protocol of one processor. Its zero value is not usable; see [New].
 type Machine struct {
 	// Set once.
-	cfg Config `handover:"-"`
-	id  totem.NodeID
-	rnd *rand.Rand `handover:"-"`
+	cfg Config       `handover:"-"`
+	id  totem.NodeID `handover:"id"`
+	rnd *rand.Rand   `handover:"-"`
 	log Logger
 	src Source
 
 	// The input being handled.
-	now     clock.Instant
-	outputs []Output `handover:"-"`
-	control []byte   `handover:"-"` // control frames that outputs refer to
+	now     clock.Instant `handover:"now"`
+	outputs []Output      `handover:"-"`
+	control []byte        `handover:"-"` // control frames that outputs refer to
 
-	started, left bool
-	state         State
+	started bool  `handover:"started"`
+	left    bool  `handover:"left"`
+	state   State `handover:"state"`
 
 	// Ring and membership.
-	ring    totem.RingID // in COMMIT and RECOVERY, and after one of them failed, the ring that was attempted
-	seqMax  uint64       // highest ring sequence number known
-	memb    nodeSet      // members of the last installed ring
-	newMemb nodeSet      // members of the ring being formed
-	trans   nodeSet      // members of newMemb that come from the same ring as this node
+	ring    totem.RingID `handover:"ring"`    // in COMMIT and RECOVERY, and after one of them failed, the ring that was attempted
+	seqMax  uint64       `handover:"seqMax"`  // highest ring sequence number known
+	memb    nodeSet      `handover:"memb"`    // members of the last installed ring
+	newMemb nodeSet      `handover:"newMemb"` // members of the ring being formed
+	trans   nodeSet      `handover:"trans"`   // members of newMemb that come from the same ring as this node
 	// deliverMemb are the originators whose messages behind a gap are delivered.
-	deliverMemb nodeSet
-	proc        nodeSet // processors considered, failed those of them considered dead: both go into JOINs
-	failed      nodeSet
-	consensus   nodeSet // those that agree with proc and failed
-	leavers     nodeSet // announced a LEAVE; for the log only
+	deliverMemb nodeSet `handover:"deliverMemb"`
+	proc        nodeSet `handover:"proc"` // processors considered, failed those of them considered dead: both go into JOINs
+	failed      nodeSet `handover:"failed"`
+	consensus   nodeSet `handover:"consensus"` // those that agree with proc and failed
+	leavers     nodeSet `handover:"leavers"`   // announced a LEAVE; for the log only
 	scratch     nodeSet `handover:"-"`
 	// elsewhere are members of the last ring that have installed another one without this node, otherRing. heard are
 	// those that have sent a JOIN since heardSince. remaining are those that the next ring may have, as told last.
-	elsewhere, heard, remaining nodeSet
-	otherRing                   totem.RingID
+	elsewhere nodeSet      `handover:"elsewhere"`
+	heard     nodeSet      `handover:"heard"`
+	remaining nodeSet      `handover:"remaining"`
+	otherRing totem.RingID `handover:"otherRing"`
 	// without are those that a member of the last ring wanted to go on with when it declared this node failed. strayed are members
 	// of the last ring that a commit token has named with another one.
-	without, strayed nodeSet
-	company          bool // one of elsewhere is not alone there
-	heardSince       clock.Instant
-	tried            []totem.RingID // rings that this node has committed to since its last one
+	without    nodeSet        `handover:"without"`
+	strayed    nodeSet        `handover:"strayed"`
+	company    bool           `handover:"company"` // one of elsewhere is not alone there
+	heardSince clock.Instant  `handover:"heardSince"`
+	tried      []totem.RingID `handover:"tried"` // rings that this node has committed to since its last one
 
 	// The old ring, as it was when the first COMMIT after OPERATIONAL was entered.
-	oldSaved        bool
-	oldRing         totem.RingID
-	oldARU, oldHigh seq.Num
+	oldSaved bool         `handover:"oldSaved"`
+	oldRing  totem.RingID `handover:"oldRing"`
+	oldARU   seq.Num      `handover:"oldARU"`
+	oldHigh  seq.Num      `handover:"oldHigh"`
 
 	// Order.
-	startSeq     seq.Num
-	aru          seq.Num // all received up to
-	high         seq.Num // highest received or sent
-	delivered    seq.Num // highest delivered
-	lastARU      seq.Num // of the previous token
-	lastReleased seq.Num
-	tokenSeq     seq.Num // of the last accepted token
-	lastSeq      seq.Num // seq of the previous token
-	thisSeqno    int32
-	regular      *sortQueue
-	recovery     *sortQueue
+	startSeq     seq.Num    `handover:"startSeq"`
+	aru          seq.Num    `handover:"aru"`       // all received up to
+	high         seq.Num    `handover:"high"`      // highest received or sent
+	delivered    seq.Num    `handover:"delivered"` // highest delivered
+	lastARU      seq.Num    `handover:"lastARU"`   // of the previous token
+	lastReleased seq.Num    `handover:"lastReleased"`
+	tokenSeq     seq.Num    `handover:"tokenSeq"` // of the last accepted token
+	lastSeq      seq.Num    `handover:"lastSeq"`  // seq of the previous token
+	thisSeqno    int32      `handover:"thisSeqno"`
+	regular      *sortQueue `handover:"regular"`
+	recovery     *sortQueue `handover:"recovery"`
 	pool         bufferPool `handover:"-"`
 
 	// Token.
-	discardToken bool // ORF tokens are ignored
-	tokenHeld    bool
-	seqUnchanged int           // tokens in a row with the same seq
-	aruCount     int           // visits in a row with an unmoved aru
-	saved        []byte        // last token sent, ORF or commit
-	tokenAt      clock.Instant // when the last one was accepted
-	target       totem.NodeID
-	flow         flowControl
-	pace         pace
-	first        tokenFirst
-	safe         safety
-	lastVisit    clock.Instant // of the token on this ring
-	heartbeat    time.Duration // timeout; 0 is off
+	discardToken bool          `handover:"discardToken"` // ORF tokens are ignored
+	tokenHeld    bool          `handover:"tokenHeld"`
+	seqUnchanged int           `handover:"seqUnchanged"` // tokens in a row with the same seq
+	aruCount     int           `handover:"aruCount"`     // visits in a row with an unmoved aru
+	saved        []byte        `handover:"saved"`        // last token sent, ORF or commit
+	tokenAt      clock.Instant `handover:"tokenAt"`      // when the last one was accepted
+	target       totem.NodeID  `handover:"target"`
+	flow         flowControl   `handover:"flow"`
+	pace         pace          `handover:"pace"`
+	first        tokenFirst    `handover:"first"`
+	safe         safety        `handover:"safe"`
+	lastVisit    clock.Instant `handover:"lastVisit"` // of the token on this ring
+	heartbeat    time.Duration `handover:"heartbeat"` // timeout; 0 is off
 
 	// Recovery.
-	commit          wire.CommitToken // the one this node sent last
-	retrans         recoverySource
-	setRetransFlg   bool
-	retransFlgCount int
-	rotationCount   int
-	recoveryVisits  int // tokens accepted in this RECOVERY
-	installSeq      seq.Num
-	receivedFlg     bool
-	originated      bool // the representative has created the token of this ring
+	commit          wire.CommitToken `handover:"commit"` // the one this node sent last
+	retrans         recoverySource   `handover:"retrans"`
+	setRetransFlg   bool             `handover:"setRetransFlg"`
+	retransFlgCount int              `handover:"retransFlgCount"`
+	rotationCount   int              `handover:"rotationCount"`
+	recoveryVisits  int              `handover:"recoveryVisits"` // tokens accepted in this RECOVERY
+	installSeq      seq.Num          `handover:"installSeq"`
+	receivedFlg     bool             `handover:"receivedFlg"`
+	originated      bool             `handover:"originated"` // the representative has created the token of this ring
 
-	failedToRecv    bool
-	waitingTransAck bool
+	failedToRecv    bool `handover:"failedToRecv"`
+	waitingTransAck bool `handover:"waitingTransAck"`
 
 	// Who hears whom.
-	ears     earshot.Table
-	apart    earshot.Apart
-	shutTold []totem.NodeID // as the log has it
-	outside  nodeSet        // declared failed when this ring was formed
+	ears     earshot.Table  `handover:"ears"`
+	apart    earshot.Apart  `handover:"apart"`
+	shutTold []totem.NodeID `handover:"shutTold"` // as the log has it
+	outside  nodeSet        `handover:"outside"`  // declared failed when this ring was formed
 	// nextShut are the nodes that apart is going to refuse, if that is still so a merge timeout after nextSince.
-	nextShut  []totem.NodeID
-	nextSince clock.Instant
+	nextShut  []totem.NodeID `handover:"nextShut"`
+	nextSince clock.Instant  `handover:"nextSince"`
 	reports   []wire.Hearing `handover:"-"`
 	// unanswered counts MERGE_DETECTs since the last frame from outside of the ring.
-	unanswered int
+	unanswered int `handover:"unanswered"`
 
-	timers    timers
-	lastAlive clock.Instant
+	timers    timers        `handover:"timers"`
+	lastAlive clock.Instant `handover:"lastAlive"`
 	// gatherSince is when GATHER was entered from another state.
-	gatherSince clock.Instant
+	gatherSince clock.Instant `handover:"gatherSince"`
 	// lostSince is when OPERATIONAL was left.
-	lostSince clock.Instant
+	lostSince clock.Instant `handover:"lostSince"`
 	// ringSince is when the last ring was installed. restless says that it did not last.
-	ringSince clock.Instant
-	restless  bool
+	ringSince clock.Instant `handover:"ringSince"`
+	restless  bool          `handover:"restless"`
 	// vain counts the rings in a row that had the members of the one before.
-	vain      int
-	pausedAt  clock.Instant // instant at which the pause timer was found late, by pausedFor
-	pausedFor time.Duration
-	lastBad   clock.Instant // last line about a frame of another program
+	vain      int           `handover:"vain"`
+	pausedAt  clock.Instant `handover:"pausedAt"` // instant at which the pause timer was found late, by pausedFor
+	pausedFor time.Duration `handover:"pausedFor"`
+	lastBad   clock.Instant `handover:"lastBad"` // last line about a frame of another program
 
 	retransmitLog retransmitLog `handover:"-"`
 
-	stats  Stats
-	visits tokenStats
+	stats  Stats      `handover:"stats"`
+	visits tokenStats `handover:"visits"`
 
 	// Decoded frames, kept for their storage.
 	in struct {

@@ -59,22 +59,23 @@ func (l Limit) String() string {
 
 // pace is how far the windows have grown.
 type pace struct {
-	grown   uint32 // in units of 1/paceUnit; 0 is before the first visit
-	limit   Limit
-	careful bool // the ring has shown its bounds: steps are small
-	wait    int  // visits since the last of these
+	grown   uint32 `handover:"grown"` // in units of 1/paceUnit; 0 is before the first visit
+	limit   Limit  `handover:"limit"`
+	careful bool   `handover:"careful"` // the ring has shown its bounds: steps are small
+	wait    int    `handover:"wait"`    // visits since the last of these
 
-	again   uint32 // messages that came again since the last visit
-	senders uint32 // nodes that have sent since then
-	sender  totem.NodeID
-	steady  int // visits in a row that sent all they could
-	deaf    int // visits for which loss is no news: what was lost is still being asked for
-	quick   int // visits for which rotations are to be short
+	again   uint32       `handover:"again"`   // messages that came again since the last visit
+	senders uint32       `handover:"senders"` // nodes that have sent since then
+	sender  totem.NodeID `handover:"sender"`
+	steady  int          `handover:"steady"` // visits in a row that sent all they could
+	deaf    int          `handover:"deaf"`   // visits for which loss is no news: what was lost is still being asked for
+	quick   int          `handover:"quick"`  // visits for which rotations are to be short
 
-	took        time.Duration // a rotation, smoothed
-	least, last time.Duration // shortest rotation of this period and of the one before, 0 if there was none
-	period      uint32
-	calm        bool
+	took   time.Duration `handover:"took"`  // a rotation, smoothed
+	least  time.Duration `handover:"least"` // shortest rotation of this period, 0 if there was none
+	last   time.Duration `handover:"last"`  // the same of the period before
+	period uint32        `handover:"period"`
+	calm   bool          `handover:"calm"`
 }
 
 // windows returns how many messages may be sent in one visit and in one rotation.

@@ -8,8 +8,8 @@ import (
 // recoverySource yields the messages of the old ring that this node sends again, encapsulated, on the new one. The old queue
 // does not change during RECOVERY, so the messages stay there until it is their turn.
 type recoverySource struct {
-	next  seq.Num // where to go on looking
-	count int     // messages left
+	next  seq.Num `handover:"next"`  // where to go on looking
+	count int     `handover:"count"` // messages left
 }
 
 // noteRecovered takes a message that another member has sent again from what this node is going to send: all members will

@@ -11,9 +11,9 @@ import (
 // raise it again. So one token can promise too much, and two in a row cannot. One is enough if this node has passed it on with nobody
 // behind: whoever lowers it then cannot raise it before it is back.
 type safety struct {
-	all   seq.Num // all members have everything up to here
-	whole bool    // nobody was behind when the token left
-	sent  seq.Num // the number of the token's last message then
+	all   seq.Num `handover:"all"`   // all members have everything up to here
+	whole bool    `handover:"whole"` // nobody was behind when the token left
+	sent  seq.Num `handover:"sent"`  // the number of the token's last message then
 }
 
 // came takes the aru of a token, and that of the one before.

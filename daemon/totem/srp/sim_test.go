@@ -238,7 +238,7 @@ func (n *node) replace() {
 		n.w.config(&cfg)
 	}
 	n.m = New(cfg, rand.New(rand.NewSource(n.w.rnd.Int63())), testLog{n.w, n.id}, n.src)
-	s, err := handover.Restore(saved.Bytes(), nil)
+	s, err := handover.Open(saved.Bytes(), nil)
 	if err != nil {
 		n.w.t.Fatal(err)
 	}

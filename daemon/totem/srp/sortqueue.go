@@ -11,13 +11,14 @@ const queueSize = 16384
 
 // item is a message in a sort queue.
 type item struct {
-	frame []byte // whole frame, as it is retransmitted; nil if the message is missing
+	frame []byte `handover:"frame"` // whole frame, as it is retransmitted; nil if the message is missing
 	// systemFrom is the processor that originated the message, source the one in the header.
-	systemFrom, source totem.NodeID
-	foreign            bool
-	recovered          bool   // somebody has sent it again on the new ring
-	resent             bool   // this node has sent it again
-	misses             uint32 // token visits at which it was missing
+	systemFrom totem.NodeID `handover:"systemFrom"`
+	source     totem.NodeID `handover:"source"`
+	foreign    bool         `handover:"foreign"`
+	recovered  bool         `handover:"recovered"` // somebody has sent it again on the new ring
+	resent     bool         `handover:"resent"`    // this node has sent it again
+	misses     uint32       `handover:"misses"`    // token visits at which it was missing
 }
 
 // firstItems is the length of the ring that a queue begins with. It doubles when the messages in flight need more, up to
@@ -27,10 +28,10 @@ const firstItems = 256
 // sortQueue holds the messages of one ring by sequence number, from the lowest that is still needed. Out-of-range numbers
 // are refused, so no frame from the network makes it grow beyond queueSize.
 type sortQueue struct {
-	head  seq.Num     // lowest acceptable number
-	used  uint32      // the items of numbers from head+used on are zero
-	count int         // messages held
-	items []item      // a ring; its length is a power of two
+	head  seq.Num     `handover:"head"`  // lowest acceptable number
+	used  uint32      `handover:"used"`  // the items of numbers from head+used on are zero
+	count int         `handover:"count"` // messages held
+	items []item      `handover:"items"` // a ring; its length is a power of two
 	pool  *bufferPool `handover:"-"`
 }
 

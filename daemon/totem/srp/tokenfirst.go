@@ -14,8 +14,8 @@ import (
 
 // tokenFirst is what is known of the members of this ring.
 type tokenFirst struct {
-	able   nodeSet
-	visits int // of the token on this ring
+	able   nodeSet `handover:"able"`
+	visits int     `handover:"visits"` // of the token on this ring
 }
 
 const (

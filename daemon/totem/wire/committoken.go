@@ -23,22 +23,22 @@ const (
 
 // CommitMember is what one member knows about its old ring. An unfilled entry is all zero.
 type CommitMember struct {
-	Ring          totem.RingID
-	ARU           seq.Num // all received up to, on the old ring
-	HighDelivered seq.Num
+	Ring          totem.RingID `handover:"Ring"`
+	ARU           seq.Num      `handover:"ARU"` // all received up to, on the old ring
+	HighDelivered seq.Num      `handover:"HighDelivered"`
 	// ReceivedFlg is 1 when the member holds everything that any member of the same old ring holds.
-	ReceivedFlg uint32
+	ReceivedFlg uint32 `handover:"ReceivedFlg"`
 }
 
 // CommitToken goes twice round the members of a ring that is being formed.
 type CommitToken struct {
-	Header
-	TokenSeq   seq.Num
-	Ring       totem.RingID
-	RetransFlg uint32
-	MembIndex  int            // 0 to len(Addrs)
-	Addrs      []totem.NodeID // 1 to totem.MaxNodes
-	Members    []CommitMember // as many as Addrs
+	Header     `handover:"Header"`
+	TokenSeq   seq.Num        `handover:"TokenSeq"`
+	Ring       totem.RingID   `handover:"Ring"`
+	RetransFlg uint32         `handover:"RetransFlg"`
+	MembIndex  int            `handover:"MembIndex"` // 0 to len(Addrs)
+	Addrs      []totem.NodeID `handover:"Addrs"`     // 1 to totem.MaxNodes
+	Members    []CommitMember `handover:"Members"`   // as many as Addrs
 }
 
 // Parse reads a MEMB_COMMIT_TOKEN frame. Besides the errors of ParseHeader it returns ErrBounds when the number of

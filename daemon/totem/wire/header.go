@@ -73,16 +73,16 @@ func (t Type) String() string {
 
 // Header is the common start of all frames.
 type Header struct {
-	Type Type
+	Type Type `handover:"Type"`
 	// Encapsulated marks a MCAST whose payload is a MCAST of the old ring, sent again during recovery.
-	Encapsulated bool
+	Encapsulated bool `handover:"Encapsulated"`
 	// NodeID is the sender, in a MCAST the originator whoever retransmits, in a LEAVE zero.
-	NodeID totem.NodeID
+	NodeID totem.NodeID `handover:"NodeID"`
 	// Target is the receiver of a unicast frame on knet. Elsewhere the C daemon leaves it undefined, so it must not be
 	// interpreted. It is never converted between byte orders.
-	Target totem.NodeID
+	Target totem.NodeID `handover:"Target"`
 	// Foreign says that the frame arrived in the byte order that this machine does not have. Append ignores it.
-	Foreign bool
+	Foreign bool `handover:"Foreign"`
 }
 
 // ParseHeader checks what all frames have in common, in the order of the C daemon, and returns the header. The errors

@@ -12,9 +12,9 @@ import (
 // Credentials are those that the kernel attached to the peer's first message: its thread group, and its real user and group,
 // not the effective ones.
 type Credentials struct {
-	PID int32
-	UID uint32
-	GID uint32
+	PID int32  `handover:"PID"`
+	UID uint32 `handover:"UID"`
+	GID uint32 `handover:"GID"`
 }
 
 // RecvCreds receives into b, and takes credentials that came along. It returns 0 bytes at the end of the stream.

@@ -62,22 +62,22 @@ type checkpoints struct {
 
 // ckptClient is what a connection has.
 type ckptClient struct {
-	opens      map[uint32]*ckptOpening
-	iterations map[uint64]*iteration
-	last       uint64
+	opens      map[uint32]*ckptOpening `handover:"opens"`
+	iterations map[uint64]*iteration   `handover:"iterations"`
+	last       uint64                  `handover:"last"`
 	// strict is a program of B.02. Without an active replica it cannot use a checkpoint. Those of B.01 can, as in openais.
-	strict bool
+	strict bool `handover:"strict"`
 }
 
 type ckptOpening struct {
-	name  []byte
-	times int
+	name  []byte `handover:"name"`
+	times int    `handover:"times"`
 }
 
 // iteration goes over the sections that were there when it began.
 type iteration struct {
-	checkpoint uint32
-	sections   []string
+	checkpoint uint32   `handover:"checkpoint"`
+	sections   []string `handover:"sections"`
 }
 
 func newCheckpoints(h *Host) *checkpoints {

@@ -53,15 +53,15 @@ type events struct {
 
 // evtClient is what a connection has.
 type evtClient struct {
-	box   *evt.Mailbox
-	opens map[uint64]*evtOpening
-	last  uint64
+	box   *evt.Mailbox           `handover:"box"`
+	opens map[uint64]*evtOpening `handover:"opens"`
+	last  uint64                 `handover:"last"`
 }
 
 type evtOpening struct {
-	channel uint64
-	name    []byte
-	library uint64 // the library's handle
+	channel uint64 `handover:"channel"`
+	name    []byte `handover:"name"`
+	library uint64 `handover:"library"` // the library's handle
 }
 
 func newEvents(h *Host) *events {

@@ -46,31 +46,32 @@ type locks struct {
 
 // lckClient is what a connection has.
 type lckClient struct {
-	opens   map[uint64]*lckOpening // by the library's handle
-	locks   map[uint64]*lckLocked  // by the library's id
-	ids     map[uint64]*lckLocked  `handover:"-"` // by that in the state
-	refused int
+	opens   map[uint64]*lckOpening `handover:"opens"` // by the library's handle
+	locks   map[uint64]*lckLocked  `handover:"locks"` // by the library's id
+	ids     map[uint64]*lckLocked  `handover:"-"`     // by that in the state
+	refused int                    `handover:"refused"`
 	// waits is the lock for which this connection waits, stop ends the timer for that.
 	waits *lckLocked `handover:"-"`
 	stop  func()
 }
 
 type lckOpening struct {
-	client     *client `handover:"-"`
-	id, handle uint64
+	client *client `handover:"-"`
+	id     uint64  `handover:"id"`
+	handle uint64  `handover:"handle"`
 }
 
 type lckLocked struct {
 	opening *lckOpening `handover:"-"`
-	handle  uint64      // of the opening
-	id      uint64      // in the state; 0 if it was not granted
-	library uint64      // the library's id
+	handle  uint64      `handover:"handle"`  // of the opening
+	id      uint64      `handover:"id"`      // in the state; 0 if it was not granted
+	library uint64      `handover:"library"` // the library's id
 	decided func(e lck.Event)
 
 	// While decided is not nil, who has asked, how, and until when, in ns since 1970.
-	asker   uint64
-	request message
-	until   int64
+	asker   uint64  `handover:"asker"`
+	request message `handover:"request"`
+	until   int64   `handover:"until"`
 }
 
 func newLocks(h *Host) *locks {

@@ -268,5 +268,5 @@ func receive(conn *net.UnixConn) (*handover.State, error) {
 	if _, err := io.ReadFull(conn, data); err != nil {
 		return nil, err
 	}
-	return handover.Restore(data, files)
+	return handover.Open(data, files)
 }

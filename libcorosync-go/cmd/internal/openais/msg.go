@@ -68,20 +68,22 @@ type queues struct {
 
 // msgClient is what a connection has.
 type msgClient struct {
-	tracks  map[string]uint32 // flags by the name of a group
-	getter  *getter           `handover:"-"` // waits
-	replies map[uint64]*asker // by the id in the state
+	tracks  map[string]uint32 `handover:"tracks"`  // flags by the name of a group
+	getter  *getter           `handover:"-"`       // waits
+	replies map[uint64]*asker `handover:"replies"` // by the id in the state
 }
 
 // msgOpening is a queue that a client has open.
 type msgOpening struct {
-	client      *client `handover:"-"`
-	id, library uint64
-	name        []byte
-	callback    bool
-	waiting     []*getter `handover:"-"`
+	client   *client   `handover:"-"`
+	id       uint64    `handover:"id"`
+	library  uint64    `handover:"library"`
+	name     []byte    `handover:"name"`
+	callback bool      `handover:"callback"`
+	waiting  []*getter `handover:"-"`
 	// asking says that a message is being taken, again that one has come since.
-	asking, again bool
+	asking bool `handover:"asking"`
+	again  bool `handover:"again"`
 }
 
 // getter is a thread that waits for a message.
@@ -96,8 +98,8 @@ type getter struct {
 
 // asker is a thread that waits for a reply.
 type asker struct {
-	request message
-	until   int64 // ns since 1970
+	request message `handover:"request"`
+	until   int64   `handover:"until"` // ns since 1970
 	stop    func()
 }
 
@@ -408,8 +410,8 @@ func (s *queues) hand(c *client, st *handover.State) {
 		}
 	}
 	var wait struct {
-		request message
-		until   int64
+		request message `handover:"request"`
+		until   int64   `handover:"until"`
 	}
 	if own.getter != nil {
 		wait.request, wait.until = own.getter.request, own.getter.until

@@ -34,7 +34,7 @@ type timers struct{ host *Host }
 
 // tmrClient is what a connection has.
 type tmrClient struct {
-	timers tmr.Timers
+	timers tmr.Timers `handover:"timers"`
 	stop   func()
 }
 

@@ -12,14 +12,14 @@ const MaxPatterns = 1024
 
 // Event is what a program has published.
 type Event struct {
-	ID        uint64
-	Node      uint32
-	Publisher []byte
-	Priority  uint8 // 0 is the highest, 3 the lowest
-	Retention int64 // ns
-	Published int64 // ns since 1970
-	Patterns  [][]byte
-	Data      []byte
+	ID        uint64   `handover:"ID"`
+	Node      uint32   `handover:"Node"`
+	Publisher []byte   `handover:"Publisher"`
+	Priority  uint8    `handover:"Priority"`  // 0 is the highest, 3 the lowest
+	Retention int64    `handover:"Retention"` // ns
+	Published int64    `handover:"Published"` // ns since 1970
+	Patterns  [][]byte `handover:"Patterns"`
+	Data      []byte   `handover:"Data"`
 }
 
 func (e *Event) append(w *pack.Writer) {
@@ -74,8 +74,8 @@ const (
 
 // Filter is a condition for one pattern of an event.
 type Filter struct {
-	Kind Kind
-	Text []byte
+	Kind Kind   `handover:"Kind"`
+	Text []byte `handover:"Text"`
 }
 
 // Match compares the filters with the patterns of an event, the first with the first. What has no partner is not compared.

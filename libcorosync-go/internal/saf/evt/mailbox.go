@@ -9,16 +9,16 @@ import (
 
 // Mailbox is what a client has subscribed to, and the events that wait for it. Use NewMailbox.
 type Mailbox struct {
-	Queue
+	Queue `handover:"Queue"`
 	kept  func(channel uint64) []*Event
-	opens map[uint64]*opened
+	opens map[uint64]*opened `handover:"opens"`
 }
 
 // opened is a channel that the client has open. It may be open several times, each with subscriptions of its own.
 type opened struct {
-	channel       uint64
-	subscriptions map[uint64][]Filter
-	seen          map[uint64]bool // events that are kept, and that this one has had
+	channel       uint64              `handover:"channel"`
+	subscriptions map[uint64][]Filter `handover:"subscriptions"`
+	seen          map[uint64]bool     `handover:"seen"` // events that are kept, and that this one has had
 }
 
 // NewMailbox returns a mailbox without subscriptions. kept returns the events of a channel that are kept.

@@ -8,18 +8,18 @@ const (
 
 // Delivery is an event for one subscription.
 type Delivery struct {
-	Event        *Event
-	Open         uint64 // what the client has opened, by its own number
-	Subscription uint64
+	Event        *Event `handover:"Event"`
+	Open         uint64 `handover:"Open"` // what the client has opened, by its own number
+	Subscription uint64 `handover:"Subscription"`
 }
 
 // Queue has the events that a client has not taken yet. The zero value is empty.
 //
 // A full queue loses events of the lowest priority, the latest first. The client is told with an event of the service itself.
 type Queue struct {
-	lists [4][]Delivery
-	count int
-	lost  bool
+	lists [4][]Delivery `handover:"lists"`
+	count int           `handover:"count"`
+	lost  bool          `handover:"lost"`
 }
 
 // Lost is the event that tells of a loss.

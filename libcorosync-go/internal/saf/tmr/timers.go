@@ -19,9 +19,9 @@ const (
 
 // Attributes of a timer.
 type Attributes struct {
-	Kind   Kind
-	First  int64
-	Period int64 // ns; 0: it expires once
+	Kind   Kind  `handover:"Kind"`
+	First  int64 `handover:"First"`
+	Period int64 `handover:"Period"` // ns; 0: it expires once
 }
 
 // MaxTimers is how many a client has. A timer that has expired for good counts until it is cancelled, or its place is needed.
@@ -34,16 +34,17 @@ type Expiration struct {
 
 // Timers are those of a client. The zero value has none.
 type Timers struct {
-	all  map[uint64]*timer
-	last uint64
+	all  map[uint64]*timer `handover:"all"`
+	last uint64            `handover:"last"`
 }
 
 type timer struct {
-	Attributes
-	data, count uint64
-	skip        int
-	next        time.Time
-	over        bool
+	Attributes `handover:"Attributes"`
+	data       uint64    `handover:"data"`
+	count      uint64    `handover:"count"`
+	skip       int       `handover:"skip"`
+	next       time.Time `handover:"next"`
+	over       bool      `handover:"over"`
 }
 
 func (a Attributes) valid() bool {
