@@ -56,7 +56,11 @@
 // # Replacing a service
 //
 // "corosync-cfgtool --replace kv FILE" starts another version beside the running one. The new one
-// gets the state, then the clients move over. They notice a pause.
+// gets the state, then the clients move over. They notice a pause. A live upgrade of the daemon does
+// the same for each service whose executable has changed.
+//
+// If the new version refuses the snapshot, the old one keeps serving and corosync-cfgtool prints the
+// reason. Encode the state with package snapshot, and implement [Versioned] when its format changes.
 //
 // The daemons may be those of corosync 3 too: a service is a member of a process group like any
 // other. Without our daemon, start it by hand or with systemd.

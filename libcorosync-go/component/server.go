@@ -30,6 +30,9 @@ import (
 // Client names somebody who makes changes.
 type Client = replica.Client
 
+// Versioned is implemented by a [Service] whose snapshot format has changed.
+type Versioned = replica.Versioned
+
 // Service is a state that all nodes keep equal. Its methods are called one at a time.
 //
 // Change, Gone and Load depend on nothing but their arguments and the state: no clock, no randomness,
@@ -41,7 +44,8 @@ type Service interface {
 	Ask(question []byte) (answer []byte)
 	// Gone says that a client that has made changes is gone. A lock service frees its locks here.
 	Gone(c Client)
-	// Save returns the whole state. Load puts another one in its place.
+	// Save returns the whole state. Load puts another one in its place. Load must refuse a snapshot that it cannot
+	// restore completely; package snapshot does that for JSON.
 	Save() ([]byte, error)
 	Load(saved []byte) error
 }

@@ -19,8 +19,8 @@ func (m Member) compare(o Member) int {
 // Client is somebody who makes changes through a member of its node. It may go on through another
 // one there.
 type Client struct {
-	Node   uint32
-	Number uint64 // never used again
+	Node   uint32 `json:"Node"`
+	Number uint64 `json:"Number"` // never used again
 }
 
 // State is what the members keep equal. Its methods depend on nothing but their arguments and the
@@ -265,7 +265,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		}
 		m.round(nonce)
 	case kindHere:
-		nonce, h := r.u64(), here{r.u64(), Stamp{r.u64(), r.u64()}}
+		nonce, h := r.u64(), here{epoch: r.u64(), stamp: Stamp{Events: r.u64(), Digest: r.u64()}}
 		if r.bad {
 			return errMessage
 		}

@@ -7,18 +7,12 @@ const partsAhead = 4
 
 // save begins to send the state.
 func (m *Machine) save() {
-	b, err := m.state.Save()
+	b, err := m.snapshot()
 	if err != nil {
 		m.failure = fmt.Errorf("saving the state: %w", err)
 		return
 	}
-	list := m.sortedClients()
-	head := message(0, uint64(len(list)))[1:]
-	for _, c := range list {
-		by := m.clients[c]
-		head = append(head, message(0, uint64(by.Node), uint64(by.Process), c.Number)[1:]...)
-	}
-	m.saved = append(head, b...)
+	m.saved = b
 	for range partsAhead {
 		m.sendPart()
 	}
@@ -66,18 +60,10 @@ func (m *Machine) load() {
 	if m.served = false; lost {
 		m.host.Lost()
 	}
-	r := reader{b: m.saved}
-	clear(m.clients)
-	for n := r.u64(); n > 0 && !r.bad; n-- {
-		by := Member{uint32(r.u64()), uint32(r.u64())}
-		m.clients[Client{by.Node, r.u64()}] = by
-	}
-	err := errMessage
-	if !r.bad {
-		err = m.state.Load(r.b)
-	}
-	if err != nil {
-		m.failure = fmt.Errorf("loading the state: %w", err)
+	if err := m.restore(m.saved); err != nil {
+		// Until it exits, this member must not be chosen as the source of a state.
+		m.failure, m.stamp, m.epoch = fmt.Errorf("loading the state: %w", err), Stamp{}, 0
+		return
 	}
 	m.stamp, m.epoch = m.winner.stamp, m.winner.epoch
 }

@@ -20,7 +20,7 @@ func (s Stamp) add(e *entry) Stamp {
 	h = mix(h, e.client.Number)
 	h = mix(h, e.number)
 	if e.direct {
-		return Stamp{s.Events + 1, h} // nobody else can have made a change with this number
+		return Stamp{Events: s.Events + 1, Digest: h} // nobody else can have made a change with this number
 	}
 	b := e.change
 	for ; len(b) >= 8; b = b[8:] {
@@ -31,7 +31,7 @@ func (s Stamp) add(e *entry) Stamp {
 		copy(last[:], b)
 		h = mix(h, binary.LittleEndian.Uint64(last[:]))
 	}
-	return Stamp{s.Events + 1, mix(h, uint64(len(e.change)))}
+	return Stamp{Events: s.Events + 1, Digest: mix(h, uint64(len(e.change)))}
 }
 
 // mix is the finalizer of SplitMix64 over both numbers. It is no defence against members that lie:

@@ -6,6 +6,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/tmr"
 )
 
@@ -142,4 +143,5 @@ func (nothing) Change(component.Client, []byte) []byte { return nil }
 func (nothing) Ask([]byte) []byte                      { return nil }
 func (nothing) Gone(component.Client)                  {}
 func (nothing) Save() ([]byte, error)                  { return nil, nil }
-func (nothing) Load([]byte) error                      { return nil }
+
+func (nothing) Load(saved []byte) error { return pack.Read(saved).Err() }

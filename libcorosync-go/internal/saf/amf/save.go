@@ -93,7 +93,7 @@ func (s *State) Load(saved []byte) error {
 			}
 		}
 	}
-	return r.Err()
+	return r.Verify(saved, s.invariants, s.Save)
 }
 
 func (u *unit) load(r *pack.Reader) {

@@ -83,7 +83,10 @@ func (a *Attributes) append(w *pack.Writer) {
 }
 
 func parseAttributes(in *pack.Reader) Attributes {
-	return Attributes{Flags(in.Uint()), in.Uint(), int64(in.Uint()), in.Uint(), in.Uint(), in.Uint()}
+	return Attributes{
+		Flags: Flags(in.Uint()), Size: in.Uint(), Retention: int64(in.Uint()),
+		MaxSections: in.Uint(), MaxSectionSize: in.Uint(), MaxSectionID: in.Uint(),
+	}
 }
 
 // ParseRequest decodes a request. The result refers to b.

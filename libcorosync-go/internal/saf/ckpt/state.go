@@ -430,7 +430,7 @@ func (s *State) Load(saved []byte) error {
 		}
 		s.bytes += c.cost()
 	}
-	return in.Err()
+	return in.Verify(saved, s.invariants, s.Save)
 }
 
 // Ask lists the checkpoints: name, how often each is open, sections, and bytes.

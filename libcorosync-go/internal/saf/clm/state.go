@@ -215,7 +215,7 @@ func (s *State) Load(saved []byte) error {
 			m[n.ID] = n
 		}
 	}
-	if err := r.Err(); err != nil {
+	if err := r.Verify(saved, s.invariants, s.Save); err != nil {
 		return err
 	}
 	s.tell(before)

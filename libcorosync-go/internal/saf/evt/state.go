@@ -333,7 +333,7 @@ func (s *State) Load(saved []byte) error {
 			s.names[c.name] = c
 		}
 	}
-	return in.Err()
+	return in.Verify(saved, s.invariants, s.Save)
 }
 
 // Ask lists the channels: name, clients, and events that are kept.

@@ -296,16 +296,19 @@ func (s *State) Gone(c replica.Client) {
 
 // Save implements replica.State.
 func (s *State) Save() ([]byte, error) {
+	opens := make(map[*resource][]*open, len(s.resources))
+	for _, id := range slices.Sorted(maps.Keys(s.opens)) {
+		o := s.opens[id]
+		opens[o.resource] = append(opens[o.resource], o)
+	}
 	var w pack.Writer
 	w.Uint(s.last, uint64(len(s.resources)))
 	for _, name := range slices.Sorted(maps.Keys(s.resources)) {
 		r := s.resources[name]
 		w.Bytes([]byte(name))
 		w.Uint(uint64(r.opens))
-		for _, id := range slices.Sorted(maps.Keys(s.opens)) {
-			if o := s.opens[id]; o.resource == r {
-				w.Uint(id, uint64(o.owner.Node), o.owner.Number)
-			}
+		for _, o := range opens[r] {
+			w.Uint(o.id, uint64(o.owner.Node), o.owner.Number)
 		}
 		w.Uint(uint64(len(r.locks)))
 		for _, l := range r.locks {
@@ -340,7 +343,7 @@ func (s *State) Load(saved []byte) error {
 			r.locks = append(r.locks, l)
 		}
 	}
-	return in.Err()
+	return in.Verify(saved, s.invariants, s.Save)
 }
 
 // Ask lists the resources, each with its locks: the node, whether it is exclusive, and whether it is held.

@@ -567,9 +567,9 @@ func (s *State) Load(saved []byte) error {
 		s.groups[g.Name] = g
 	}
 	for range in.Count() {
-		s.senders[in.Uint()] = sender{replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}, in.Uint()}
+		s.senders[in.Uint()] = sender{by: replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}, most: in.Uint()}
 	}
-	return in.Err()
+	return in.Verify(saved, s.invariants, s.Save)
 }
 
 // Ask lists the queues: name, the node that has it open, messages, and bytes.
