@@ -2,6 +2,7 @@ package guardian
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -35,6 +36,10 @@ type Guardian struct {
 	memory *memory
 	last   []byte
 	failed bool // to write has failed, and that was told
+
+	stopped context.Context
+	stop    context.CancelFunc
+	exited  chan struct{}
 }
 
 var _ net.Guardian = (*Guardian)(nil)
@@ -58,6 +63,8 @@ func Start(lock string, log Logger) (*Guardian, error) {
 		g.memory.close()
 		return nil, err
 	}
+	g.stopped, g.stop = context.WithCancel(context.Background())
+	g.exited = make(chan struct{})
 	go g.watch(cmd)
 	return g, nil
 }
@@ -78,16 +85,34 @@ func (g *Guardian) start() (*exec.Cmd, error) {
 
 // watch starts the guardian again when somebody has killed it. It ends with the process.
 func (g *Guardian) watch(cmd *exec.Cmd) {
+	defer close(g.exited)
 	for {
+		process := cmd.Process
+		release := context.AfterFunc(g.stopped, func() { _ = process.Kill() })
 		err := cmd.Wait()
+		if !release() {
+			return
+		}
 		g.log.Warningf("The guardian, which would tell the other nodes of a crash of this daemon, has ended (%v). "+
 			"It is started again.", err)
 		for {
-			time.Sleep(restartPause)
+			select {
+			case <-g.stopped.Done():
+				return
+			case <-time.After(restartPause):
+			}
 			if cmd, err = g.start(); err == nil {
 				break
 			}
 		}
+	}
+}
+
+// Stop terminates the guardian, for a process that continues but is no longer the daemon.
+func (g *Guardian) Stop() {
+	if g != nil {
+		g.stop()
+		<-g.exited
 	}
 }
 

@@ -41,7 +41,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/component"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
-	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched"}},
+	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched", "daemon/internal/upgrade"}},
 	{paths: []string{"daemon/loop"}, among: true},
 	{paths: []string{"daemon/net"}, among: true},
 	{paths: []string{"daemon/guardian"}},

@@ -16,7 +16,7 @@ import (
 //
 //	old  -> new   S  state: a file with its bytes, then
 //	              F  descriptors, as many as fit into a message
-//	new  -> old   R  ready for the node
+//	new  -> old   R  ready for the node; the text lists optional features
 //	              T  the node is restored, and stands still
 //	              E  error
 //	old  -> new   G  go
@@ -73,12 +73,17 @@ func (l line) receive(wait time.Duration) (kind byte, text string, fds []int, er
 		break
 	}
 	msg, oob := make([]byte, lineMessage), make([]byte, unix.CmsgSpace(4*lineFilesMax))
-	n, oobn, _, _, err := unix.Recvmsg(l.fd, msg, oob, unix.MSG_CMSG_CLOEXEC)
+	n, oobn, flags, _, err := unix.Recvmsg(l.fd, msg, oob, unix.MSG_CMSG_CLOEXEC)
+	if err == unix.ECONNRESET { // reported once, ahead of the peer's last message
+		n, oobn, flags, _, err = unix.Recvmsg(l.fd, msg, oob, unix.MSG_CMSG_CLOEXEC|unix.MSG_DONTWAIT)
+	}
 	switch {
 	case err == unix.ECONNRESET || err == nil && n == 0:
 		return 0, "", nil, io.EOF
 	case err != nil:
 		return 0, "", nil, os.NewSyscallError("receive from the other daemon", err)
+	case flags&unix.MSG_CTRUNC != 0:
+		return 0, "", nil, errors.New("cannot receive all descriptors: too many open files, or denied by a security policy")
 	}
 	list, err := unix.ParseSocketControlMessage(oob[:oobn])
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/guardian"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
 )
@@ -39,6 +40,9 @@ const usage = `usage:
 const pathMax = 4096
 
 func main() {
+	if upgrade.IsParent(os.Args) {
+		os.Exit(upgrade.RunParent(os.Args))
+	}
 	if guardian.IsGuardian(os.Args) {
 		os.Exit(guardian.Run(os.Args))
 	}
@@ -144,7 +148,7 @@ func source() string {
 // start reads the configuration, and goes on with it unless it is only tested.
 func start(s settings, stdout, stderr io.Writer) int {
 	if from := succeeding(); from != nil {
-		return takeOver(from, stderr)
+		return takeOver(from, s.foreground, stderr)
 	}
 	up := detached()
 	dir, _ := os.Getwd()

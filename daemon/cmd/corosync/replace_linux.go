@@ -3,9 +3,11 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +15,8 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/daemon/internal/upgrade"
+	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
 )
 
@@ -34,18 +38,28 @@ const (
 	mostStandstill = time.Second
 )
 
+const (
+	// keyServices has the progress and the result of upgrading the services.
+	keyServices       = "runtime.replace.services"
+	servicesUpgrading = "upgrading"
+	// keyForce is set by corosync-cfgtool --replace --force.
+	keyForce = "runtime.replace.force"
+	// featureServices announces a daemon that upgrades the services after it has taken over.
+	featureServices = "services"
+)
+
 // installed is the file that this daemon was started from. A package may have put another one in its place.
 var installed, _ = os.Executable()
 
 // successor is the program that is about to take over.
 type successor struct {
-	line   line
-	cmd    *exec.Cmd
-	ended  chan struct{}
-	until  clock.Instant // when to give up
-	retry  clock.Instant
-	alarm  clock.Alarm
-	reason error // why it could not be done yet
+	line     line
+	cmd      *exec.Cmd
+	features []string
+	until    clock.Instant // when to give up
+	retry    clock.Instant
+	alarm    clock.Alarm
+	reason   error // why it could not be done yet
 }
 
 // replace starts a program that is to take the place of this process; "" is the installed one.
@@ -53,42 +67,117 @@ func (s *server) replace(path string) {
 	if path == "" {
 		path = installed
 	}
-	if s.replacing {
+	if s.settling && s.queued == "" {
+		s.queued = path
+		return
+	}
+	if s.replacing || s.settling {
 		s.replaced("failed: a replacement is under way")
 		return
 	}
 	s.replacing = true
 	s.replaced("starting " + path)
-	settings := handover.Save()
-	s.node.HandSettings(settings)
-	settings.Value("lock", &s.lockFile)
-	if settings.Err() != nil {
-		s.notReplaced(settings.Err())
+	settings, err := s.save(func(state *handover.State) {
+		s.node.HandSettings(state)
+		state.Value("lock", &s.lockFile)
+	})
+	if err != nil {
+		s.notReplaced(err)
 		return
 	}
+	env := os.Environ()
+	if s.staysAsParent {
+		env = append(env, fmt.Sprintf("%s=%d", upgrade.ParentEnv, os.Getpid()))
+	}
 	var next *successor
-	var err error
-	s.offload(func() { next, err = succeed(path, settings) }, func() {
-		if err != nil {
+	s.offload(func() { next, err = succeed(path, env, settings) }, func() {
+		switch {
+		case err != nil:
 			s.notReplaced(err)
-			return
+		case slices.Contains(next.features, featureServices):
+			s.scheduleHandOver(next)
+		default: // a downgrade to 06049e7, which would leave the services as they are
+			s.report(keyServices, servicesUpgrading)
+			s.upgradeServices(func() { s.scheduleHandOver(next) })
 		}
-		s.next = next
-		next.until = s.loop.Now().Add(momentPatience)
-		next.alarm = s.loop.NewAlarm(func() {}) // the end of its turn is what counts
 	})
 }
 
+func (s *server) scheduleHandOver(next *successor) {
+	s.next = next
+	s.withdrawKeys()
+	next.until = s.loop.Now().Add(momentPatience)
+	next.alarm = s.loop.NewAlarm(func() {}) // the end of its turn is what counts
+}
+
+// offerKeys creates the keys by which tools recognize features of this daemon.
+func (s *server) offerKeys() {
+	_ = s.db.SetString(keyCheckConfig, "no")
+	if !s.db.Has(keyPending) {
+		_ = s.db.SetString(keyPending, "")
+	}
+}
+
+// withdrawKeys deletes them, because the successor inherits the map and may be a release without those features.
+func (s *server) withdrawKeys() {
+	_ = s.db.Delete(keyCheckConfig)
+	_ = s.db.Delete(keyPending)
+}
+
+// upgradeServices replaces the services whose executables have changed, reports the result and calls done.
+func (s *server) upgradeServices(done func()) {
+	s.services.Upgrade(func(err error) {
+		status := "done: up to date"
+		if err != nil {
+			s.log.Errorf("Not all services were upgraded: %v", err)
+			status = failure(err)
+		}
+		s.updatePending(func() {
+			s.report(keyServices, status)
+			done()
+		})
+	})
+}
+
+// save returns the state that hand fills. Saving only reads the node, so the daemon can continue after a panic.
+func (s *server) save(hand func(*handover.State)) (state *handover.State, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = panicError(s.log, "the running daemon panicked while saving its state", r)
+		}
+	}()
+	state = handover.Save()
+	hand(state)
+	return state, state.Err()
+}
+
+// panicError logs the stack of a recovered panic, and returns the panic as an error.
+func panicError(log logsys.Logger, what string, value any) error {
+	for line := range strings.Lines(string(debug.Stack())) {
+		log.Errorf("%s", strings.Replace(line, "\t", "    ", 1))
+	}
+	return fmt.Errorf("%s: %v", what, value)
+}
+
+// stayAsParent does not return if this process has been replaced and must not exit.
+func (s *server) stayAsParent() {
+	if n := s.replacedBy; n != nil && s.staysAsParent {
+		s.guardian.Stop()
+		s.sys.Close(closeWait)
+		upgrade.BecomeParent(n.cmd.Process.Pid, s.lockFile, n.line.fd)
+	}
+}
+
 // succeed starts the program and waits until it is ready for the node.
-func succeed(path string, settings *handover.State) (*successor, error) {
+func succeed(path string, env []string, settings *handover.State) (*successor, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, os.NewSyscallError("socketpair", err)
 	}
 	theirs := os.NewFile(uintptr(pair[1]), "line")
-	n := &successor{line: line{pair[0]}, ended: make(chan struct{})}
+	n := &successor{line: line{pair[0]}}
 	n.cmd = &exec.Cmd{
-		Path: path, Args: os.Args, Env: append(os.Environ(), lineEnv+"=3"), Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
+		Path: path, Args: os.Args, Env: append(env, lineEnv+"=3"), Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		ExtraFiles: []*os.File{theirs},
 	}
 	err = n.cmd.Start()
@@ -97,51 +186,75 @@ func succeed(path string, settings *handover.State) (*successor, error) {
 		unix.Close(n.line.fd)
 		return nil, err
 	}
-	go func() {
-		_ = n.cmd.Wait()
-		close(n.ended)
-	}()
-	if err = n.line.sendState(settings); err == nil {
-		err = n.expect(lineReady, startPatience)
-	}
+	features, err := n.exchange(settings, lineReady, startPatience)
 	if err != nil {
-		n.abort()
-		return nil, err
+		return nil, n.abort(err)
 	}
+	n.features = strings.Fields(features)
 	return n, nil
 }
 
-// expect waits for a message of the new program.
-func (n *successor) expect(want byte, wait time.Duration) error {
+var errExited = errors.New("the new daemon has ended")
+
+// exchange sends a state to the new program, and returns the text of its response.
+func (n *successor) exchange(state *handover.State, want byte, wait time.Duration) (string, error) {
+	// A process that has exited may have left its reason in the socket.
+	if err := n.line.sendState(state); err != nil && !errors.Is(err, unix.EPIPE) && !errors.Is(err, unix.ECONNRESET) {
+		return "", err
+	}
 	kind, text, _, err := n.line.receive(wait)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return fmt.Errorf("the new daemon has not answered within %v", wait)
+		return "", fmt.Errorf("the new daemon has not answered within %v", wait)
+	case errors.Is(err, io.EOF):
+		return "", errExited
 	case err != nil:
-		return fmt.Errorf("the new daemon has ended: %w", err)
+		return "", err
 	case kind == lineError:
-		return errors.New(text)
+		return "", errors.New(text)
 	case kind != want:
-		return errLine
+		return "", fmt.Errorf("%w: control message %q, want %q", errLine, kind, want)
 	}
-	return nil
+	return text, nil
 }
 
-// abort ends the new program. It has done nothing yet that anybody could notice, and will not.
-func (n *successor) abort() {
+// abort ends the new program. It has done nothing yet that anybody could notice, and will not. The result is
+// cause, with the exit status if the program ended by itself.
+func (n *successor) abort(cause error) error {
 	_ = n.line.send(lineAbort, "") // or it is dead
 	_ = n.cmd.Process.Kill()
-	<-n.ended
+	_ = n.cmd.Wait()
 	unix.Close(n.line.fd)
+	switch {
+	case !errors.Is(cause, errExited):
+		return cause
+	case n.cmd.ProcessState.ExitCode() == exitRunning:
+		return fmt.Errorf("%s does not support live upgrades: it tried to start as a second daemon", n.cmd.Path)
+	}
+	return fmt.Errorf("%w (%v)", cause, n.cmd.ProcessState)
 }
 
+// report sets a status key. Its trackers are notified even if the text is the same as before.
+func (s *server) report(key, status string) {
+	status = strings.NewReplacer("\n", "; ", "\x00", "?").Replace(status[:min(len(status), lineMessage)])
+	if old, _ := s.db.GetString(key); old == status {
+		_ = s.db.Delete(key)
+	}
+	_ = s.db.SetString(key, status)
+}
+
+func failure(err error) string { return "failed: " + err.Error() }
+
 // replaced tells who waits for it how a replacement goes.
-func (s *server) replaced(status string) { _ = s.db.SetString(node.KeyReplaced, status) }
+func (s *server) replaced(status string) { s.report(node.KeyReplaced, status) }
 
 func (s *server) notReplaced(err error) {
-	s.replacing = false
 	s.log.Errorf("This daemon has not been replaced, and goes on: %v", err)
-	s.replaced("failed: " + strings.ReplaceAll(err.Error(), "\n", "; "))
+	s.updatePending(func() {
+		s.replacing = false
+		s.offerKeys()
+		s.replaced(failure(err))
+	})
 }
 
 // turnEnd is called when nothing is half done. It hands the node over if somebody waits for it.
@@ -152,10 +265,10 @@ func (s *server) turnEnd() {
 	}
 	debug.SetGCPercent(-1) // the node stands still now
 	defer debug.SetGCPercent(s.gcPercent)
-	state := handover.Save()
-	s.node.Hand(state)
-	s.services.Hand(state)
-	err := state.Err()
+	state, err := s.save(func(state *handover.State) {
+		s.node.Hand(state)
+		s.services.Hand(state)
+	})
 	if errors.Is(err, handover.ErrLater) && s.loop.Now() < n.until {
 		n.retry = s.loop.Now().Add(momentInterval)
 		n.alarm.Set(n.retry)
@@ -167,25 +280,24 @@ func (s *server) turnEnd() {
 	}
 	if err != nil {
 		n.alarm.Stop()
-		s.offload(n.abort, func() { s.notReplaced(err) })
+		s.offload(func() { err = n.abort(err) }, func() { s.notReplaced(err) })
 	}
 }
 
 // handOver gives the node away, and ends this process. After an error it goes on.
 func (s *server) handOver(n *successor, state *handover.State) error {
 	begin := time.Now()
-	if err := n.line.sendState(state); err != nil {
-		return err
-	}
-	if err := n.expect(lineTaken, min(s.cfg.Totem.Token()/3, mostStandstill)); err != nil {
+	if _, err := n.exchange(state, lineTaken, min(s.cfg.Totem.Token()/3, mostStandstill)); err != nil {
 		return err
 	}
 	if err := n.line.send(lineGo, ""); err != nil {
-		return fmt.Errorf("the new daemon has ended: %w", err)
+		return errExited
 	}
 	// From here on the node is the other's.
 	s.guardian.Keep(nil, nil)
-	s.lock.give()
+	s.lock.Load().give()
+	s.replacedBy = n
+	s.relay.forwardTo(n.cmd.Process.Pid)
 	s.log.Noticef("Process %d has taken the place of this one. The node stood still for %.1f ms.", n.cmd.Process.Pid,
 		float64(time.Since(begin))/float64(time.Millisecond))
 	s.ended, s.status = true, handedOver

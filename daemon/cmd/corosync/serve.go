@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
@@ -21,6 +22,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/guardian"
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/net/machine"
@@ -43,12 +45,20 @@ type server struct {
 	dumps    dumps // on the loop's goroutine
 	guardian *guardian.Guardian
 	lockFile string
-	lock     *pidFile // keeps a second instance out
+	lock     atomic.Pointer[pidFile] // keeps a second instance out
 
 	gcPercent int // restored after a live upgrade has paused the collector
 
-	replacing bool       // another program is being started
-	next      *successor // which waits for the node
+	replacing     bool       // another program is being started
+	next          *successor // which waits for the node
+	settling      bool       // this process has taken over, and still waits for the old one or for services
+	queued        string     // executable that was requested while settling
+	staysAsParent bool       // see upgrade.BecomeParent
+	replacedBy    *successor
+	damaged       bool // see damageAdvice
+	relay         signalRelay
+
+	pendingChecks, pendingPublished uint64 // sequence numbers of updatePending
 
 	status int  // exit code once ended
 	ended  bool // Exit was called
@@ -58,9 +68,20 @@ type server struct {
 // second instance out. up is told when this one serves. from, optional, is the process that has the node until now.
 func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile string, up *child, from *predecessor) (code int) {
 	s := &server{sys: sys, log: sys.Logger("MAIN"), cfg: cfg, db: db, lockFile: lockFile, dumps: dumps{now: time.Now}}
+	s.staysAsParent = from == nil && up == nil && upgrade.NeedsParent()
+	defer s.stayAsParent()
+	fail := func(code int, err error) int {
+		s.log.Errorf("%s", err)
+		from.refuse(err)
+		return code
+	}
 	// After a panic the blackbox is written, as the C daemon does in its signal handler.
 	defer func() {
 		if r := recover(); r != nil {
+			if from != nil && !from.done() { // the old daemon still has the node, so no LEAVE must be sent
+				code = fail(exitFatal, panicError(s.log, "the new daemon panicked", r))
+				return
+			}
 			s.guardian.Speak()
 			s.log.Critf("Corosync crashed: %v", r)
 			for line := range strings.Lines(string(debug.Stack())) {
@@ -72,8 +93,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		}
 	}()
 	if err := schedule(&cfg.System, s.log); err != nil {
-		s.log.Errorf("%s", err)
-		return exitMainConfig
+		return fail(exitMainConfig, err)
 	}
 	lockMemory(s.log)
 	s.gcPercent = tuneRuntime()
@@ -86,18 +106,25 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	lp, err := loop.New()
 	if err != nil {
 		s.log.Errorf("Can't create the main loop: %s", err)
+		from.refuse(err)
 		return exitFatal
 	}
 	s.loop = lp
 	defer lp.Close()
 	stopSignals := s.signals()
-	defer stopSignals()
+	defer func() {
+		if s.replacedBy == nil { // otherwise they are forwarded until the end
+			stopSignals()
+		}
+	}()
 	if from == nil {
-		if s.lock, code = acquire(lockFile, s.log); s.lock == nil {
+		lock, code := acquire(lockFile, s.log)
+		if lock == nil {
 			return code
 		}
+		s.lock.Store(lock)
 	}
-	defer func() { s.lock.release() }()
+	defer func() { s.lock.Load().release() }()
 	s.guard(lockFile)
 	var state *handover.State
 	if from != nil {
@@ -106,10 +133,12 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 			cfg, db, err = node.Settings(state, config.OS{})
 		}
 		if err != nil {
-			s.log.Errorf("%s", err)
-			return exitFatal
+			return fail(exitFatal, err)
 		}
 		s.cfg, s.db = cfg, db
+		if s.damaged = cfg.RepairNodelist(db); s.damaged {
+			s.log.Warningf("Restored the nodelist, because %s", damageAdvice)
+		}
 		sys.Quiet(true) // nothing new is being started
 	}
 
@@ -136,6 +165,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	})
 	if err != nil {
 		s.log.Errorf("%s", err)
+		from.refuse(err)
 		if errors.Is(err, driver.ErrStore) {
 			return exitStoreRingID
 		}
@@ -146,8 +176,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		Loop: lp, DB: db, Log: sys.Logger("SERV"), Offload: s.offload,
 		Provider: cfg.Quorum.Outside(), Heard: s.node.ProviderSaid,
 	}); err != nil {
-		s.log.Errorf("%s", err)
-		return exitFatal
+		return fail(exitFatal, err)
 	}
 	if from == nil {
 		publish(append(examine(cfg, db, "/"), examinePriority(cfg)...), db)
@@ -157,8 +186,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	lp.OnTurnEnd(s.turnEnd)
 	if from != nil {
 		if err := s.takeOver(from, state); err != nil {
-			s.log.Errorf("%s", err)
-			return exitFatal
+			return fail(exitFatal, s.explain(err))
 		}
 	} else if err := s.node.Start(); err != nil {
 		s.node.Close()
@@ -167,6 +195,9 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		}
 		return s.failed(err)
 	}
+	s.offerKeys()
+	s.watchExecutables()
+	s.serveConfigChecks()
 	up.ready()
 	if err := lp.Run(); err != nil {
 		s.log.Errorf("Main loop failed: %s", err)
@@ -244,7 +275,7 @@ func random() *rand.Rand {
 func (s *server) signals() (stop func()) {
 	signal.Ignore(unix.SIGPIPE)
 	c := make(chan os.Signal, 16)
-	signal.Notify(c, unix.SIGTERM, unix.SIGINT, unix.SIGQUIT, unix.SIGHUP, unix.SIGUSR2, unix.SIGSEGV, unix.SIGABRT)
+	signal.Notify(c, upgrade.Signals...)
 	done := make(chan struct{})
 	go func() { // ends when stop closes done
 		for {
@@ -266,7 +297,7 @@ func (s *server) signals() (stop func()) {
 func (s *server) signal(sig os.Signal) {
 	switch sig {
 	case unix.SIGTERM, unix.SIGINT, unix.SIGQUIT:
-		_ = s.loop.Post(func() {
+		s.postSignal(unix.SIGTERM, func() {
 			s.log.Noticef("Node was shut down by a signal")
 			if s.node == nil {
 				s.exit(exitOK)
@@ -275,13 +306,13 @@ func (s *server) signal(sig os.Signal) {
 			s.node.Shutdown("signal")
 		})
 	case unix.SIGHUP:
-		_ = s.loop.Post(func() {
+		s.postSignal(unix.SIGHUP, func() {
 			if s.node != nil {
 				s.node.Reload()
 			}
 		})
 	case unix.SIGUSR2:
-		_ = s.loop.Post(s.dumpState)
+		s.postSignal(unix.SIGUSR2, s.dumpState)
 	case unix.SIGSEGV, unix.SIGABRT:
 		// These signals come from outside; our own faults are panics. The blackbox is written, then comes the default of the
 		// runtime: a traceback, and exit status 2. The runtime could end with the signal itself. That may take seconds, and

@@ -13,6 +13,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
 )
@@ -42,13 +43,21 @@ func succeeding() *predecessor {
 }
 
 // takeOver is start for a process that gets a running node.
-func takeOver(from *predecessor, stderr io.Writer) int {
+func takeOver(from *predecessor, foreground bool, stderr io.Writer) (code int) {
 	sys := logsys.New(logsys.Options{Stderr: stderr})
 	refuse := func(err error) int {
 		from.refuse(err)
 		sys.Close(closeWait)
 		return exitFatal
 	}
+	defer func() {
+		if from.done() {
+			return
+		}
+		if r := recover(); r != nil {
+			code = refuse(panicError(sys.Logger("MAIN"), "the new daemon panicked", r))
+		}
+	}()
 	state, err := from.line.receiveState()
 	if err != nil {
 		return refuse(err)
@@ -56,6 +65,9 @@ func takeOver(from *predecessor, stderr io.Writer) int {
 	var lockFile string
 	state.Value("lock", &lockFile)
 	cfg, db, err := node.Settings(state, config.OS{})
+	if err == nil && foreground {
+		err = from.checkExit(db.Has(keyForce))
+	}
 	if err != nil {
 		return refuse(err)
 	}
@@ -69,16 +81,49 @@ func takeOver(from *predecessor, stderr io.Writer) int {
 	if err != nil {
 		return refuse(err)
 	}
-	code := serve(sys, db, cfg, lockFile, nil, from)
+	code = serve(sys, db, cfg, lockFile, nil, from)
 	if !from.done() {
-		return refuse(fmt.Errorf("the new daemon has ended with status %d; its log says why", code))
+		sys.Close(closeWait)
+		return code // serve has sent the reason
 	}
 	return leave(sys, code)
 }
 
+// checkExit refuses to replace a foreground daemon whose exit would stop the node. That is release 06049e7
+// under a supervisor; later releases stay as the parent process.
+func (p *predecessor) checkExit(force bool) error {
+	peer, err := unix.GetsockoptUcred(p.line.fd, unix.SOL_SOCKET, unix.SO_PEERCRED)
+	if err != nil {
+		return os.NewSyscallError("identify the running daemon", err)
+	}
+	pid := int(peer.Pid)
+	if os.Getenv(upgrade.ParentEnv) != "" || upgrade.StartedWith(pid, lineEnv) || force && pid != 1 {
+		return nil
+	}
+	if err = upgrade.CheckExit(pid); err == nil {
+		return nil
+	}
+	advice := "restart it once, and later upgrades will be live"
+	if pid != 1 {
+		advice += "; if nothing waits for the process, use corosync-cfgtool --replace --force"
+	}
+	return fmt.Errorf("%w; %s", err, advice)
+}
+
+// damageAdvice is for a node that was taken over from release 06049e7.
+const damageAdvice = "an earlier refused reload has deleted configuration keys; correct corosync.conf and run corosync-cfgtool -R"
+
+// explain adds the likely cause to an error of restoring the node.
+func (s *server) explain(err error) error {
+	if s.damaged {
+		return fmt.Errorf("%w (%s)", err, damageAdvice)
+	}
+	return err
+}
+
 // refuse tells the old daemon to go on.
 func (p *predecessor) refuse(err error) {
-	if p.line.fd >= 0 {
+	if p != nil && !p.done() {
 		_ = p.line.send(lineError, err.Error()) // or it is dead
 	}
 }
@@ -87,7 +132,7 @@ func (p *predecessor) done() bool { return p.line.fd < 0 }
 
 // node asks for the node, and waits until it comes.
 func (p *predecessor) node() (*handover.State, error) {
-	if err := p.line.send(lineReady, ""); err != nil {
+	if err := p.line.send(lineReady, featureServices); err != nil {
 		return nil, err
 	}
 	return p.line.receiveState()
@@ -120,12 +165,14 @@ func (s *server) takeOver(from *predecessor, state *handover.State) error {
 	if err := from.take(); err != nil {
 		return err
 	}
+	before := &predecessor{from.line}
+	from.line.fd = -1
 	time.AfterFunc(garbageRest, func() { debug.SetGCPercent(s.gcPercent) })
 	s.sys.Quiet(false)
 	s.log.Noticef("Corosync Cluster Engine %s (commit %s) has taken the place of the process before", version, source())
+	s.settling = true
+	s.report(keyServices, servicesUpgrading)
 	s.replaced(fmt.Sprintf("done: process %d, version %s, commit %s", os.Getpid(), version, source()))
-	before := &predecessor{from.line}
-	from.line.fd = -1
 	go before.follow(s) // ends with the old process
 	return nil
 }
@@ -147,10 +194,16 @@ func (p *predecessor) follow(s *server) {
 	if err != nil {
 		s.log.Errorf("%s: %v", s.lockFile, err)
 	}
+	s.lock.Store(lock)
 	_, _, _, _ = p.line.receive(lockPatience) // its end
 	unix.Close(p.line.fd)
-	_ = s.loop.Post(func() {
-		s.lock = lock
+	s.offload(upgrade.DieWithParent, func() {
 		s.node.LookAgain()
+		s.upgradeServices(func() {
+			s.settling = false
+			if s.queued != "" {
+				s.replace(s.queued)
+			}
+		})
 	})
 }
