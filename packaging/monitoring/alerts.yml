@@ -141,3 +141,14 @@ groups:
             The machine gave it no processor time, so the other nodes were about to take it for dead. On a virtual
             machine look for snapshots, migrations and a host that is overcommitted; elsewhere for a missing
             real-time priority (`chrt -p $(pidof corosync)`) and for swapping.
+
+      - alert: CorosyncUpgradePending
+        expr: corosync_upgrade_pending == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: corosync on {{ $labels.instance }} does not run the installed version
+          description: >-
+            `corosync-status --check` shows why the last live upgrade failed. Fix the cause and run
+            `corosync-cfgtool --replace` on that node, or restart corosync there during maintenance.

@@ -51,6 +51,7 @@ tests:
       - {series: 'corosync_totem_state_entered_total{job="c",instance="n2:10405",state="operational"}', values: 0+1x120}
       - {series: 'corosync_totem_retransmissions_total{job="c",instance="n2:10405"}', values: 0+20x120}
       - {series: 'corosync_totem_received_frames_total{job="c",instance="n2:10405",type="messages"}', values: 0+900x120}
+      - {series: 'corosync_upgrade_pending{job="c",instance="n2:10405"}', values: 1x120}
       # A slow ring, and one whose token was late once.
       - {series: 'corosync_totem_token_rotation_seconds{job="c",instance="n2:10405"}', values: 0.6x120}
       - {series: 'corosync_totem_token_timeout_seconds{job="c",instance="n2:10405"}', values: 1x120}
@@ -73,3 +74,4 @@ tests:
           - {labels: '{alertname="CorosyncRetransmissions"}', value: 1}
           - {labels: '{alertname="CorosyncTokenSlow"}', value: 2}
           - {labels: '{alertname="CorosyncNotScheduled"}', value: 1}
+          - {labels: '{alertname="CorosyncUpgradePending"}', value: 1}

@@ -53,6 +53,7 @@ var long = []getopt.Long{
 // added are the options that the C tool does not have.
 var added = append([]getopt.Long{
 	{Name: "replace", Short: 'P'},
+	{Name: "refresh", Short: 'F'},
 	{Name: "components", Short: 'C'},
 	{Name: "load", Short: 'O'},
 	{Name: "unload", Short: 'U'},
@@ -106,6 +107,8 @@ func (r *run) main(ctx context.Context) int {
 			action = r.shutdown
 		case 'P':
 			action = r.replace
+		case 'F':
+			action = r.refresh
 		case 'C':
 			action = r.components
 		case 'O':

@@ -27,7 +27,23 @@ func (r *run) component(verb string) func(context.Context) int {
 			r.Errorf("--%s needs the name of a service\n", verb)
 			return tool.Failure
 		}
-		return r.command(ctx, keyComponentCommand, strings.Join(append([]string{verb}, r.operands...), " "), keyComponentResult)
+		program := absolute(strings.Join(r.operands[1:], " "))
+		command := strings.TrimSuffix(verb+" "+r.operands[0]+" "+program, " ")
+		var result string
+		code := r.withMap(ctx, func(keys *cmap.Client) error {
+			return send(ctx, keys, keyComponentCommand, command, keyComponentResult, func(key, status string) bool {
+				if key == keyComponentResult {
+					result = status
+					r.say(status)
+				}
+				return final(result)
+			})
+		})
+		if failed(result) {
+			r.explainPath(program)
+			return tool.Failure
+		}
+		return code
 	}
 }
 

@@ -3,72 +3,59 @@ package cfgtool
 import (
 	"context"
 	"strings"
-	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/upgrade"
 )
 
-// Keys by which a daemon is replaced while it runs. The first names the program, "yes" the installed one. The second says how far it
-// is.
 const (
-	keyReplace  = "runtime.replace.program"
-	keyReplaced = "runtime.replace.status"
+	// keyReplace names the new executable, and "yes" the installed one.
+	keyReplace = upgrade.Prefix + "program"
+	keyForce   = upgrade.Prefix + "force"
+	statusBusy = "failed: a replacement is under way"
 )
-
-// commandPatience is longer than the daemon tries.
-const commandPatience = 90 * time.Second
 
 // replace has the daemon replaced by a program, or by the installed one, and waits for the end of that. The connection goes on in the
 // new process. A word that is no path names a service.
 func (r *run) replace(ctx context.Context) int {
 	program := "yes"
 	if len(r.operands) > 0 {
-		if program = r.operands[0]; !strings.Contains(program, "/") {
+		if !strings.Contains(r.operands[0], "/") {
 			return r.component("replace")(ctx)
 		}
+		program = absolute(r.operands[0])
 	}
-	return r.command(ctx, keyReplace, program, keyReplaced)
-}
-
-// command writes a command for the daemon into a key, and prints what the other key says until it is carried out.
-func (r *run) command(ctx context.Context, key, text, result string) int {
-	ctx, cancel := context.WithTimeout(ctx, commandPatience)
-	defer cancel()
-	keys, err := r.Cmap(ctx, cmap.Icmap)
-	if err != nil {
-		r.Errorf("Could not initialize corosync cmap API error %d\n", tool.Code(err))
-		return tool.Failure
-	}
-	defer keys.Close()
-	if _, err := keys.Get(ctx, key); err != nil {
-		r.Errorf("This daemon cannot do that while it runs\n")
-		return tool.Failure
-	}
-	end := ""
-	_, err = keys.Track(ctx, result, cmap.Added|cmap.Modified, func(n cmap.Notification) {
-		status, _ := cmap.As[string](n.New)
-		if verb, _, _ := strings.Cut(status, ":"); verb == "done" || verb == "failed" {
-			end = status
-			cancel()
-			return
+	var daemon, services string
+	progress := func(key, status string) bool {
+		switch {
+		case key == upgrade.KeyStatus && status == statusBusy && daemon != "": // the response to another client
+		case key == upgrade.KeyStatus && !final(daemon):
+			daemon = status
+			r.say(status)
+		case key == upgrade.KeyServices && daemon != "":
+			services = status
 		}
-		r.Sayf("%s\n", status)
-		r.Stdout.Flush()
+		// A daemon that upgrades its services announces that before its own result.
+		return failed(daemon) || final(daemon) && (services == "" || final(services))
+	}
+	code := r.withMap(ctx, func(keys *cmap.Client) error {
+		_ = keys.Delete(ctx, keyForce) // may be left from an interrupted call
+		if r.force {
+			if err := keys.Set(ctx, keyForce, cmap.Of("yes")); err != nil {
+				return err
+			}
+			defer func() { _ = keys.Delete(ctx, keyForce) }()
+		}
+		return send(ctx, keys, keyReplace, program, upgrade.Prefix, progress)
 	})
-	if err == nil {
-		err = keys.Set(ctx, key, cmap.Of(text))
+	if reason, ok := strings.CutPrefix(services, "failed: "); ok {
+		r.say("failed: service " + reason)
+		code = tool.Failure
 	}
-	if err == nil {
-		err = keys.Run(ctx)
+	if failed(daemon) {
+		r.explainPath(program)
+		code = tool.Failure
 	}
-	if end == "" {
-		r.Errorf("The daemon has not answered. Error %s\n", tool.Text(err))
-		return tool.Failure
-	}
-	r.Sayf("%s\n", end)
-	if strings.HasPrefix(end, "failed") {
-		return tool.Failure
-	}
-	return tool.Success
+	return code
 }

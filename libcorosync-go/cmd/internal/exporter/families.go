@@ -23,6 +23,8 @@ var (
 		"1 if the daemon of this node answers. If not, the page / of the exporter says why.")
 	complete = gauge("complete",
 		"0 if the daemon was too slow to give the metrics of all links and programs.")
+	upgradePending = gauge("upgrade_pending",
+		"1 if the daemon or a service still runs an executable that has been replaced on disk.")
 	clusterInfo = gauge("cluster_info",
 		"Always 1. The label has the name of the cluster.", "cluster")
 	nodeInfo = gauge("node_info",

@@ -72,7 +72,7 @@ func (s *source) pass(ctx context.Context) (*reading, error) {
 	if err := s.connect(ctx); err != nil {
 		return r, err
 	}
-	for _, part := range []func() error{r.readNodes, r.readQuorum, r.readLinks, r.readRing} {
+	for _, part := range []func() error{r.readNodes, r.readQuorum, r.readLinks, r.readRing, r.readUpgrade} {
 		if err := part(); err != nil {
 			return r, err
 		}

@@ -47,6 +47,10 @@ type Node struct {
 	Clients []Client `json:"clients"`
 	Links   []Link   `json:"links"`
 
+	// UpgradePending names what runs a replaced executable: "corosync" and services.
+	UpgradePending []string `json:"upgrade_pending"`
+	UpgradeError   string   `json:"upgrade_error"` // why the last attempt failed
+
 	keys map[string]string
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
@@ -19,14 +20,14 @@ var counters = []string{"stats.srp.mcast_*"}
 
 // patterns are the keys that each node is asked for. What a pattern finds is sent only where it differs from the node that asks. So
 // keys that differ by nature are left out: totem.interface.* and totem.nodeid.
-var patterns = append([]string{
+var patterns = slices.Concat([]string{
 	"totem.[^in]*", "totem.ip_version", "totem.netmtu", "quorum.*", "nodelist.node.*", "runtime.config.totem.*", "runtime.findings.*",
 	"runtime.totem.unheard", "stats.srp.mtt_rx_token", "stats.schedmiss.*.timestamp",
 	"stats.knet.node*.link*.enabled", "stats.knet.node*.link*.connected", "stats.knet.node*.link*.latency_ave",
 	"stats.knet.node*.link*.mtu", "stats.knet.node*.link*.tx_ping_packets", "stats.knet.node*.link*.rx_pong_packets",
 	"stats.knet.node*.link*.down_count",
 	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued",
-}, counters...)
+}, counters, upgrade.Keys, upgrade.LocalKeys)
 
 // Source looks at the cluster again and again. The zero value is ready.
 type Source struct {
@@ -126,6 +127,7 @@ func (s *Source) Look(ctx context.Context) (*Cluster, error) {
 		}
 	}
 	c.Services = askServices(ctx)
+	c.readUpgrades()
 	c.Findings = c.check()
 	s.before = c
 	return c, nil
@@ -189,7 +191,7 @@ func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
 func list(ids []uint32) []uint32 { return append([]uint32{}, ids...) }
 
 func (c *Cluster) add(id uint32, name string) *Node {
-	n := &Node{ID: id, Name: name, Members: []uint32{}, Clients: []Client{}, Links: []Link{}}
+	n := &Node{ID: id, Name: name, Members: []uint32{}, Clients: []Client{}, Links: []Link{}, UpgradePending: []string{}}
 	c.Nodes = append(c.Nodes, n)
 	return n
 }
