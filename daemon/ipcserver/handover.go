@@ -146,7 +146,8 @@ func files(st *handover.State, fds *[]int) {
 	}
 }
 
-// restore makes a connection of its description. One whose client has spoilt its files ends.
+// restore makes a connection of its description. A failure refuses the upgrade, because the old daemon can still serve
+// the client.
 func (s *Server) restore(st *handover.State) {
 	var name string
 	var old bool
@@ -154,6 +155,8 @@ func (s *Server) restore(st *handover.State) {
 	st.Value("coroipc", &old)
 	c := &conn{server: s}
 	st.Value("connection", c)
+	st.Require(c.id <= s.nextID, "connection id %d has not been assigned", c.id)
+	st.Require(c.out.wellFormed(), "the event queue of client %q does not match its counters", c.procname)
 	var fds []int
 	files(st, &fds)
 	if st.Err() != nil {
@@ -183,7 +186,7 @@ func (s *Server) restore(st *handover.State) {
 		c.watch, err = s.cfg.Loop.Watch(c.link.Fd(), loop.Readable, loop.Medium, c.ready)
 	}
 	if err != nil {
-		s.log.Errorf("client %s (pid %d) is disconnected: %v", c.procname, c.creds.PID, err)
+		st.Fail(fmt.Errorf("cannot take over client %q (pid %d): %w", c.procname, c.creds.PID, err))
 		return
 	}
 	c.mask = loop.Readable
@@ -233,6 +236,15 @@ func (s *Server) endpointOf(name string) *endpoint {
 		}
 	}
 	return nil
+}
+
+// wellFormed reports whether the counters of a restored queue agree with its blocks.
+func (q *queue) wellFormed() bool {
+	size := -q.head
+	for _, b := range q.blocks {
+		size += len(b)
+	}
+	return size == q.bytes && (q.count == 0) == (size == 0)
 }
 
 // resume counts the memory of a queue that was restored.

@@ -29,7 +29,7 @@ func (h *Handle) Hand(s *handover.State, apply func() error) {
 	for _, n := range h.hosts {
 		s.In(fmt.Sprint(n.ID), func(s *handover.State) { n.hand(s) })
 	}
-	if s.Saving() {
+	if !s.Restored() {
 		return
 	}
 	h.sent, h.in.box.Stats = sent, received

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/handover"
@@ -62,6 +63,11 @@ func (n *Node) Hand(s *handover.State) {
 	s.In("totem", n.driver.Hand)
 	s.In("stats", n.stats.Hand)
 	s.Value("delivered", &n.delivered)
+	s.In("services", func(s *handover.State) {
+		s.Require(n.router.Ring() == n.driver.Ring() && slices.Equal(n.router.Members(), n.driver.Members()),
+			"the services are on ring %v with members %v, but totem is on %v with %v",
+			n.router.Ring(), n.router.Members(), n.driver.Ring(), n.driver.Members())
+	})
 	if s.Err() != nil {
 		return
 	}

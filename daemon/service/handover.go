@@ -10,12 +10,16 @@ func (r *Router) Hand(s *handover.State, clients func(*Loaded) []Conn) {
 		return
 	}
 	s.Value("router", r)
+	s.Require(r.ready && !r.syncing, "the services are not synchronized")
 	if h, ok := r.sync.(interface{ Hand(*handover.State) }); ok {
 		s.In("sync", h.Hand)
 	}
 	for _, l := range r.services {
 		if l == nil {
 			continue
+		}
+		if s.Err() != nil {
+			return
 		}
 		conns := clients(l)
 		if h, ok := l.Engine.(Hander); ok {

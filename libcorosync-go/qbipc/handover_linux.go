@@ -55,7 +55,8 @@ func (c *ServerConn) Hold() (h Held, fds []int) {
 	return h, fds
 }
 
-// Resume returns the connection that was described. The descriptors are its own from then on, also after an error.
+// Resume returns the connection that was described. The descriptors are its own from then on, also after an error. An error
+// leaves the connection intact for the process that described it.
 func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 	want := 2
 	if h.Sockets {
@@ -80,10 +81,26 @@ func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 		err = c.resumeRings(h)
 	}
 	if err != nil {
-		c.Close()
+		c.abandon(fds)
 		return nil, err
 	}
 	return c, nil
+}
+
+// abandon releases this process's descriptors and mappings without shutting the sockets down or removing the files.
+func (c *ServerConn) abandon(fds []int) {
+	for _, fd := range fds {
+		unix.Close(fd)
+	}
+	for _, f := range c.files {
+		shm.Unmap(f.hdr)
+		shm.Unmap(f.data)
+	}
+	if c.dg != nil {
+		if c.dg.unmap(); c.dg.poll >= 0 {
+			unix.Close(c.dg.poll)
+		}
+	}
 }
 
 func (c *ServerConn) resumeRings(h *Held) error {

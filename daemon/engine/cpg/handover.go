@@ -29,6 +29,7 @@ func (e *Engine) Hand(s *handover.State, conns []service.Conn) {
 		return
 	}
 	s.Value("engine", e)
+	s.Require(e.sync.ring == e.api.Ring(), "the groups were synchronized on ring %v, not %v", e.sync.ring, e.api.Ring())
 	procs := entries(e.procs)
 	s.Value("processes", &procs)
 	if !s.Saving() {

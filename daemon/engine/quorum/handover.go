@@ -10,6 +10,8 @@ import (
 // Hand saves the lists of members and who follows them, or restores them.
 func (e *Engine) Hand(s *handover.State, conns []service.Conn) {
 	s.Value("engine", e)
+	s.Require(e.quorate == e.api.Quorum().Quorate, "quorate is %t, but the quorum provider has published the opposite", e.quorate)
+	s.Require(e.oldRing == e.api.Ring(), "the membership is that of ring %v, not %v", e.oldRing, e.api.Ring())
 	var order []uint64
 	for _, t := range e.trackers {
 		order = append(order, t.conn.ID())

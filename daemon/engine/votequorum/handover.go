@@ -11,7 +11,14 @@ import (
 // Hand saves votes, modes and clients, or restores them.
 func (e *Engine) Hand(s *handover.State, conns []service.Conn) {
 	s.Value("engine", e)
+	s.Require(e.us != nil && e.us.id == e.api.NodeID() && e.qdevice != nil, "the votes of this node or of the quorum device are missing")
+	if s.Err() != nil {
+		return
+	}
 	e.handNodes(s)
+	s.Require(e.find(e.us.id) == e.us, "the node table lacks this node")
+	s.Require(e.ring == e.api.Ring(), "the votes were counted for ring %v, not %v", e.ring, e.api.Ring())
+	s.Require((e.quorate && !e.lost) == e.api.Quorum().Quorate, "the quorum decision differs from the published one")
 	registering := uint64(0)
 	if e.qdeviceRegistration != nil {
 		registering = e.qdeviceRegistration.ID()

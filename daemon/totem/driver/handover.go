@@ -28,9 +28,12 @@ func (d *Driver) Hand(s *handover.State) {
 	}
 	d.flushEgress()
 	s.In("srp", machine.Hand)
+	s.Require(d.machine.State() == srp.Operational, "the ring is not operational")
 	s.In("pg", d.pg.Hand)
 	s.Value("processors", &d.processors)
-	d.handFrames(s)
+	if d.handFrames(s); s.Err() != nil {
+		return
+	}
 	s.In("transport", func(s *handover.State) { carrier.Hand(s, events{d}) })
 	if s.Saving() || s.Err() != nil {
 		return

@@ -11,7 +11,22 @@ func (p *PG) Hand(s *handover.State) {
 	s.Value("pg", p)
 	if !s.Saving() {
 		p.ordinary.frame, p.transitional.frame = p.netMTU, p.netMTU
+		s.Require(p.ordinary.wellFormed(p.netMTU) && p.transitional.wellFormed(p.netMTU), "a send queue does not match its counters")
 	}
+}
+
+// wellFormed reports whether the indexes agree with the counters, and every queued frame has its memory.
+func (s *stream) wellFormed(mtu int) bool {
+	if s.mtu != mtu || min(s.shift, s.first, s.kept, s.queued) < 0 || max(s.first, s.kept+s.queued) >= s.slots ||
+		len(s.blocks) != (s.slots-1)>>s.shift+1 {
+		return false
+	}
+	for n, i := s.kept+s.queued, s.first; n > 0; n, i = n-1, s.after(i) {
+		if s.blocks[i>>s.shift] == nil {
+			return false
+		}
+	}
+	return s.next == (s.first+s.kept)%s.slots && s.head == (s.next+s.queued)%s.slots
 }
 
 // trim gives back the memory of slots that hold nothing.

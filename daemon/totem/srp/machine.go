@@ -118,7 +118,7 @@ type Machine struct {
 	// unanswered counts MERGE_DETECTs since the last frame from outside of the ring.
 	unanswered int `handover:"unanswered"`
 
-	timers    timers        `handover:"timers"`
+	timers    timers        `handover:"-"` // see savedMachine
 	lastAlive clock.Instant `handover:"lastAlive"`
 	// gatherSince is when GATHER was entered from another state.
 	gatherSince clock.Instant `handover:"gatherSince"`
