@@ -19,7 +19,7 @@ type usage struct {
 var (
 	ringUsage    = usage{descriptors: 2, mappings: 6} // socket and directory; header and data of three rings
 	socketUsage  = usage{descriptors: 5, mappings: 1}
-	coroipcUsage = usage{descriptors: 1, mappings: 4}
+	coroipcUsage = usage{descriptors: 5, mappings: 4} // socket and four buffers
 )
 
 const (

@@ -3,6 +3,7 @@ package coroipc
 import (
 	"encoding/binary"
 	"os"
+	"slices"
 
 	"golang.org/x/sys/unix"
 
@@ -26,23 +27,26 @@ type Held struct {
 	Counters   Counters       `handover:"Counters"`
 }
 
-// Hold describes the connection for [Listener.Resume], and returns its descriptors. The client's files have no names any more, so the
-// kernel may refuse; see [shm.Reopen].
+// Hold describes the connection for [Listener.Resume], and returns its descriptors. They remain the connection's, which is
+// unchanged: the caller must not close them.
 func (c *ServerConn) Hold() (h Held, fds []int, err error) {
 	h = Held{
 		Client: c.creds, Service: c.service, Write: c.write, Unnotified: c.unnotified, WantWrite: c.wantWrite, Held: c.held,
 		Drained: c.drained, Counters: c.Counters(),
 	}
-	fds = []int{c.fd}
 	for i, mem := range c.maps {
 		h.Sizes[i] = len(mem)
-		fd, err := shm.Reopen(mem)
-		if err != nil {
-			return h, fds, err
-		}
-		fds = append(fds, fd)
 	}
-	return h, fds, nil
+	return h, append([]int{c.fd}, c.files...), nil
+}
+
+// Detach releases a connection that another process serves. Unlike Close, it does not disconnect the client.
+func (c *ServerConn) Detach() {
+	if c.fd >= 0 {
+		unix.Close(c.fd)
+		c.fd = -1
+	}
+	c.Close()
 }
 
 // Leave ends the wait for requests of a client that another process has now.
@@ -66,13 +70,14 @@ func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 	}
 	n := &h.Counters
 	c := &ServerConn{
-		l: l, fd: fds[0], creds: h.Client, guard: l.guard.For(h.Client.UID), service: h.Service, write: h.Write,
+		l: l, fd: fds[0], files: slices.Clone(fds[1:]),
+		creds: h.Client, guard: l.guard.For(h.Client.UID), service: h.Service, write: h.Write,
 		unnotified: h.Unnotified, wantWrite: h.WantWrite, held: h.Held, drained: h.Drained,
 		handled: n.Requests, responses: n.Responses, events: n.Events, sendRetries: n.SendRetries, holds: n.FlowControlChanges,
 	}
 	var err error
 	for i, size := range h.Sizes {
-		mem, errMap := shm.MapFile(fds[1+i], size)
+		mem, errMap := shm.Map(fds[1+i], size)
 		if err == nil {
 			err = errMap
 		}

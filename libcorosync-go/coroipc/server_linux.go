@@ -23,8 +23,9 @@ type ServerConn struct {
 	guard   sock.Guard
 	service int
 
-	maps [fileCount][]byte
-	ctl  control
+	maps  [fileCount][]byte
+	files []int // behind maps; they are unlinked, so a live upgrade needs the descriptors
+	ctl   control
 
 	write       uint32 // offset in the dispatch buffer; what stands in the control buffer is for the client
 	unnotified  int    // events in the ring whose byte is still to be sent
@@ -63,11 +64,14 @@ func (l *Listener) newConn(p *Pending) (_ *ServerConn, err error) {
 	}
 	for i, path := range p.setup.paths {
 		// All are taken even if one is refused: nobody else would remove those of a client that dies now.
-		mem, errTake := shm.Take(path, serverDirs, prefixes[i], int(p.setup.sizes[i]), owners...)
+		fd, errTake := shm.TakeFile(path, serverDirs, prefixes[i], int(p.setup.sizes[i]), owners...)
+		if errTake == nil {
+			c.files = append(c.files, fd)
+			c.maps[i], errTake = shm.Map(fd, int(p.setup.sizes[i]))
+		}
 		if err == nil {
 			err = errTake
 		}
-		c.maps[i] = mem
 	}
 	if err != nil {
 		return nil, err
@@ -373,6 +377,10 @@ func (c *ServerConn) Close() {
 }
 
 func (c *ServerConn) unmap() {
+	for _, fd := range c.files {
+		unix.Close(fd)
+	}
+	c.files = nil
 	for i := range c.maps {
 		shm.Unmap(c.maps[i])
 		c.maps[i] = nil

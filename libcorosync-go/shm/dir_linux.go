@@ -234,6 +234,8 @@ func mapFd(fd, size int) ([]byte, error) {
 
 // Reopen returns a descriptor of the file behind a mapping, also if it has no name any more. The kernel wants CAP_SYS_ADMIN or
 // CAP_CHECKPOINT_RESTORE for that.
+//
+// Deprecated: Keep the descriptor, which needs no capability; see [TakeFile] and [Map].
 func Reopen(mem []byte) (fd int, err error) {
 	page := uintptr(os.Getpagesize())
 	start := uintptr(unsafe.Pointer(unsafe.SliceData(mem)))

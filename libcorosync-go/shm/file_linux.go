@@ -66,32 +66,50 @@ func createTemp(dir, prefix string, size int) (string, []byte, error) {
 // The caller may do more than the client, so it does not trust the path. The name must have the prefix and be directly in one
 // of dirs. It must be the only name of a regular file that belongs to one of owners. Otherwise the error is EINVAL.
 func Take(path string, dirs []string, prefix string, size int, owners ...uint32) ([]byte, error) {
+	fd, err := TakeFile(path, dirs, prefix, size, owners...)
+	if err != nil {
+		return nil, err
+	}
+	return MapFile(fd, size)
+}
+
+// TakeFile is [Take] for a caller that keeps the descriptor, to pass it to another process later. [Map] maps it.
+func TakeFile(path string, dirs []string, prefix string, size int, owners ...uint32) (int, error) {
 	dir, base := filepath.Split(path)
 	if !slices.Contains(dirs, strings.TrimSuffix(dir, "/")) || !strings.HasPrefix(base, prefix) {
-		return nil, os.NewSyscallError("open", unix.EINVAL)
+		return -1, os.NewSyscallError("open", unix.EINVAL)
 	}
 	fd, err := unix.Open(path, unix.O_RDWR|unix.O_NOFOLLOW|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, os.NewSyscallError("open", err)
+		return -1, os.NewSyscallError("open", err)
 	}
-	defer unix.Close(fd)
+	if err := claim(fd, path, size, owners); err != nil {
+		unix.Close(fd)
+		return -1, err
+	}
+	return fd, nil
+}
+
+// claim checks the file that was opened at path, unlinks it and sets its size.
+func claim(fd int, path string, size int, owners []uint32) error {
 	var st unix.Stat_t
 	if err := unix.Fstat(fd, &st); err != nil {
-		return nil, os.NewSyscallError("fstat", err)
+		return os.NewSyscallError("fstat", err)
 	}
 	if st.Mode&unix.S_IFMT != unix.S_IFREG || !slices.Contains(owners, st.Uid) || st.Nlink != 1 {
-		return nil, os.NewSyscallError("open", unix.EINVAL)
+		return os.NewSyscallError("open", unix.EINVAL)
 	}
 	if err := unix.Unlink(path); err != nil {
-		return nil, os.NewSyscallError("unlink", err)
+		return os.NewSyscallError("unlink", err)
 	}
 	if st.Size != int64(size) {
-		if err := unix.Ftruncate(fd, int64(size)); err != nil {
-			return nil, os.NewSyscallError("ftruncate", err)
-		}
+		return os.NewSyscallError("ftruncate", unix.Ftruncate(fd, int64(size)))
 	}
-	return mapFd(fd, size)
+	return nil
 }
+
+// Map maps size bytes of a file, which stays open.
+func Map(fd, size int) ([]byte, error) { return mapFd(fd, size) }
 
 // RemoveStaleFiles removes files from dirs that have one of the prefixes and six more characters, if they are older than a
 // minute. Such files are unlinked within milliseconds, so their makers are gone. It returns how many it removed.

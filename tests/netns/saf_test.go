@@ -159,10 +159,6 @@ func lastNumber(output string) (last int) {
 // Each service is replaced by its next version while a program uses it. Nothing is lost, and nothing comes twice. Before, its clients
 // were cut off.
 func TestReplacedServices(t *testing.T) {
-	// The services pass on their clients' unlinked shared memory through map_files; see shm.Reopen.
-	if mappings, _ := filepath.Glob("/proc/self/map_files/*"); len(mappings) == 0 || !exists(mappings[0]) {
-		t.Skip("skip: /proc/self/map_files needs CAP_CHECKPOINT_RESTORE in the initial user namespace")
-	}
 	cfgtool, client := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), BuildGo(t, "tests/safclient")
 	c := New(t, Options{Nodes: 2, Daemon: withPlugins(t)})
 	c.Start()
