@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/plugin"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 )
 
 func main() {
@@ -15,6 +16,7 @@ func main() {
 		err = plugin.Run(component.Signals(), set)
 	}
 	if err != nil {
+		notify.Error(err)
 		fmt.Fprintln(os.Stderr, "corosync-plugin:", err)
 		os.Exit(1)
 	}

@@ -16,10 +16,16 @@ type Programs interface {
 	// Drop ends the connection of a client.
 	Drop(client uint64)
 
-	// Hold stops all connections for good. It returns when the host has had all requests that were read.
-	Hold()
-	// Hand saves a connection, or restores it. Resume serves those that were restored.
+	// Hold stops reading requests. It returns when the host has had all that were read.
+	Hold(deadline time.Time) error
+	// Release undoes Hold.
+	Release()
+	// Freeze calls transfer while nothing else uses the connections. Unless that returns true, they are then left to the
+	// other process.
+	Freeze(transfer func() (keep bool))
+	// Hand saves or restores a connection, within Freeze. It replaces the descriptors that it takes from st.Files by -1.
 	Hand(client uint64, st *handover.State)
+	// Resume serves the connections that were restored.
 	Resume()
 }
 
@@ -149,7 +155,7 @@ func (h *Host) Run(ctx context.Context, open func()) error {
 	}
 	defer leave() // the daemon may have ended
 	defer context.AfterFunc(ctx, func() {
-		h.move()
+		h.retire(life)
 		leave()
 		end()
 	})()
@@ -341,11 +347,18 @@ func (c *client) lost() {
 // after calls f after a time, unless the returned function is called before.
 func (h *Host) after(d time.Duration, f func()) (stop func()) {
 	stopped := false
+	fire := func() {
+		if !stopped {
+			f()
+		}
+	}
 	t := time.AfterFunc(d, func() {
 		h.server.Do(func() {
-			if !stopped && h.moving == nil { // otherwise the next process has a timer
-				f()
+			if h.moving != nil { // the next process has a timer
+				h.moving.onAbort(fire)
+				return
 			}
+			fire()
 		})
 	})
 	return func() {

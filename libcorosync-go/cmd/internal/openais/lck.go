@@ -1,6 +1,7 @@
 package openais
 
 import (
+	"fmt"
 	"math"
 	"time"
 
@@ -342,9 +343,11 @@ func (c *client) granted(r message, result cserr.Error, status lck.Status) {
 	c.tell(reply(lckGranted, result, 56).u64(24, r.u64(320)).u64(32, r.u64(328)).u32(40, uint32(status)).u64(48, r.u64(288)))
 }
 
+func (s *locks) clearIndex() { clear(s.opens) }
+
 func (s *locks) hand(c *client, st *handover.State) {
 	own := s.of(c)
-	if st.Value("own", own); st.Saving() {
+	if st.Value("own", own); st.Saving() || st.Err() != nil {
 		return
 	}
 	for _, o := range own.opens {
@@ -354,6 +357,9 @@ func (s *locks) hand(c *client, st *handover.State) {
 	for _, l := range own.locks {
 		if l.opening = own.opens[l.handle]; l.id != 0 {
 			own.ids[l.id] = l
+		}
+		if l.opening == nil {
+			st.Fail(fmt.Errorf("lock %d belongs to no open resource", l.library))
 		}
 	}
 }

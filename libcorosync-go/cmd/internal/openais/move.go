@@ -1,32 +1,34 @@
 package openais
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"os"
+	"os/signal"
+	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 )
 
-// When the service is replaced, its clients go on with the next process:
+// When the service is replaced, its clients go on with the next process, all of them or none:
 //
 //	this process                                          the next one, which has the state already
 //	   | reads no more requests
 //	   | a change that says: my clients are free -- ring -->  | the same change, at the same place of the order
 //	   | saves what each client has                           | connects, and waits for that
-//	   | connections, descriptors ------------- socket -----> | restores the clients, and tells all nodes that it has them
-//	   | <------------------------------------- done -------- |
-//	  ends                                                    | serves them
+//	   | connections, descriptors ------------- socket -----> | restores the clients
+//	   | <--------------------- prepared, or refused -------- |
+//	   | commit --------------------------------------------> | serves them, and tells all nodes that it has them
+//	   | <---------------------------------- adopted -------- |
+//	  ends
 //
-// Both are at the same place of the order. So no event is missing, and none comes twice.
+// Both are at the same place of the order. So no event is missing, and none comes twice. Neither touches a client before the
+// commit, so this process can abort until then. Release 06049e7 has no such step; see transfer.go.
 
 // mover is a service whose clients can go on with another process.
 type mover interface {
@@ -36,16 +38,26 @@ type mover interface {
 	resume(c *client)
 }
 
-// movePatience is how long one process waits for the other.
-const movePatience = 10 * time.Second
+// indexer is a mover whose hand enters clients in an index of the service.
+type indexer interface{ clearIndex() }
 
-// move is one side of it.
+// The daemon kills this process 15 s after SIGTERM.
+const (
+	commitTimeout = 5 * time.Second
+	adoptTimeout  = 8 * time.Second
+)
+
+// move is a transfer in the process that gives the clients away.
 type move struct {
-	state *handover.State // what the next process gets
-	saved chan struct{}   // closed when state is there
-	// conn is never closed. So the next process sees when this one has ended, with all its threads.
-	conn *net.UnixConn
+	listener *transferListener
+	// successor is set by the commit, and never closed. So the next process sees when this one has ended, with all its threads.
+	successor *transfer
+	decided   chan error // nil after the commit
+	postponed []func()
 }
+
+// onAbort postpones work that is the next process's unless the transfer fails.
+func (m *move) onAbort(f func()) { m.postponed = append(m.postponed, f) }
 
 // moveMark begins a change that no state knows.
 const moveMark = "\xff\xffmove"
@@ -55,10 +67,6 @@ func parseMove(change []byte) (process int, ok bool) {
 		return 0, false
 	}
 	return int(binary.LittleEndian.Uint32(change[len(moveMark):])), true
-}
-
-func moveAddress(process int) *net.UnixAddr {
-	return &net.UnixAddr{Net: "unix", Name: fmt.Sprintf("@corosync-plugin-%d", process)}
 }
 
 // gate keeps new clients waiting while an earlier process has those that were there before: a program may have several connections.
@@ -76,43 +84,83 @@ func (h *Host) admit() {
 	}
 }
 
-// move gives the clients to the next process of this node, if there is one.
-func (h *Host) move() {
-	some := false
-	h.server.Do(func() { some = len(h.clients) > 0 && h.server.Beside() })
-	if _, ok := h.service.(mover); !ok || !some {
-		return
+// retire returns when this process may exit. After a failed transfer it serves until it is told to exit again.
+func (h *Host) retire(ctx context.Context) {
+	for ctx.Err() == nil {
+		err := h.move()
+		if err == nil {
+			return
+		}
+		h.out.Release()
+		again, release := signal.NotifyContext(ctx, syscall.SIGTERM, syscall.SIGINT)
+		defer release()
+		notify.Abort(fmt.Errorf("cannot transfer the clients: %w", err))
+		<-again.Done()
 	}
-	l, err := net.ListenUnix("unix", moveAddress(os.Getpid()))
+}
+
+// move gives the clients to the next process of this node, if there is one. After an error this one still has them.
+func (h *Host) move() error {
+	_, needed := h.service.(mover)
+	if h.server.Do(func() { needed = needed && h.server.Beside() }); !needed {
+		return nil
+	}
+	deadline := time.Now().Add(commitTimeout)
+	if err := h.out.Hold(deadline); err != nil {
+		return err
+	}
+	if h.server.Do(func() { needed = len(h.clients) > 0 }); !needed {
+		return nil
+	}
+	l, err := listenForTransfer(deadline)
 	if err != nil {
-		return
+		return err
 	}
-	defer l.Close()
-	end := time.Now().Add(movePatience)
-	_ = l.SetDeadline(end)
-	h.out.Hold()
-	m := &move{saved: make(chan struct{})}
+	defer l.close()
+	m := &move{listener: l, decided: make(chan error, 1)}
+	if err := h.propose(m, deadline); err != nil {
+		return err
+	}
+	notify.Error(m.successor.awaitAdoption())
+	return nil
+}
+
+// propose sends the change at which the clients move, and waits for the commit or the abort.
+func (h *Host) propose(m *move, deadline time.Time) error {
+	voice := &component.Local{Answer: func(uint64, []byte) {}, Event: func([]byte) {}}
 	h.server.Do(func() {
 		h.moving = m
-		voice := &component.Local{Answer: func(uint64, []byte) {}, Event: func([]byte) {}}
 		h.server.Enter(voice)
 		voice.Send(binary.LittleEndian.AppendUint32([]byte(moveMark), uint32(os.Getpid())))
+		voice.Leave()
 	})
-	conn, err := l.AcceptUnix()
-	if err != nil {
-		return
+	defer time.AfterFunc(time.Until(deadline), func() {
+		h.server.Do(func() {
+			if h.moving == m && m.successor == nil {
+				h.abort(errors.New("the cluster has no quorum or is forming a ring"))
+			}
+		})
+	}).Stop()
+	return <-m.decided
+}
+
+func (h *Host) abort(err error) {
+	m := h.moving
+	h.moving = nil
+	h.sendUnsent()
+	for _, f := range m.postponed {
+		f()
 	}
-	m.conn = conn
-	_ = conn.SetDeadline(end)
-	select {
-	case <-m.saved:
-	case <-time.After(movePatience):
-		return
+	m.decided <- err
+}
+
+func (h *Host) sendUnsent() {
+	for _, c := range h.clients {
+		for _, change := range c.unsent {
+			c.local.Send(change)
+		}
+		c.unsent = nil
 	}
-	if peer, err := sock.Peer(conn); err != nil || int(peer.Uid) != os.Geteuid() || give(conn, m.state) != nil {
-		return
-	}
-	_, _ = conn.Read(make([]byte, 1)) // or the end of the other process
 }
 
 // moved is called on all nodes when a process says that its clients are free.
@@ -120,153 +168,108 @@ func (h *Host) moved(node uint32, process int) {
 	if node != h.server.Cluster().Self {
 		return
 	}
-	if process == os.Getpid() && h.moving != nil {
-		h.moving.state = handover.Save()
-		h.hand(h.moving.state)
-		close(h.moving.saved)
+	if process == os.Getpid() && h.moving != nil && h.moving.successor == nil {
+		h.giveAway(h.moving)
 	} else if process != os.Getpid() && h.door != nil {
-		h.takeOver(process)
+		notify.Error(h.takeOver(process))
 	}
 }
 
-// hand saves all clients, or restores them.
-func (h *Host) hand(st *handover.State) {
+// giveAway commits or aborts the transfer. The state stands still meanwhile.
+func (h *Host) giveAway(m *move) {
+	var err error
+	h.out.Freeze(func() bool {
+		st := handover.Save()
+		h.hand(st)
+		m.successor, err = m.listener.commit(st)
+		return err != nil
+	})
+	if err != nil {
+		h.abort(err)
+		return
+	}
+	for _, c := range h.clients {
+		c.local.Part()
+	}
+	h.forgetClients()
+	m.decided <- nil
+}
+
+func (h *Host) forgetClients() {
+	clear(h.clients)
+	if s, ok := h.service.(indexer); ok {
+		s.clearIndex()
+	}
+}
+
+// hand saves all clients, or restores them. It returns their numbers in the replicated state.
+func (h *Host) hand(st *handover.State) map[*client]uint64 {
 	var ids []uint64
 	for id := range h.clients {
 		ids = append(ids, id)
 	}
 	st.Value("clients", &ids)
+	numbers := make(map[*client]uint64, len(ids))
 	for _, id := range ids {
 		st.In(fmt.Sprint(id), func(st *handover.State) {
 			c, number := h.clients[id], uint64(0)
 			if st.Saving() {
-				number = c.local.Part()
+				number = c.local.Client().Number
 			} else {
 				c = h.enter(id, 0)
 			}
-			for name, p := range map[string]any{"user": &c.uid, "number": &number, "changes": &c.unsent} {
-				st.Value(name, p)
-			}
+			st.Value("user", &c.uid)
+			st.Value("number", &number)
+			st.Value("changes", &c.unsent)
 			h.service.(mover).hand(c, st)
-			if h.out.Hand(id, st); !st.Saving() {
-				h.server.Adopt(c.local, number)
-			}
+			h.out.Hand(id, st)
+			numbers[c] = number
 		})
 	}
-	if st.Saving() {
-		clear(h.clients)
-	}
+	return numbers
 }
 
 // takeOver gets the clients of another process. The state stands still meanwhile.
-func (h *Host) takeOver(process int) {
-	conn, err := net.DialUnix("unix", nil, moveAddress(process))
+func (h *Host) takeOver(process int) error {
+	from, err := dialTransfer(process)
 	if err != nil {
-		return // it has given up. Its clients have to connect again
+		return err
 	}
-	_ = conn.SetDeadline(time.Now().Add(movePatience))
-	var st *handover.State
-	peer, err := sock.Peer(conn)
-	if err == nil && int(peer.Pid) == process {
-		st, err = receive(conn)
+	var numbers map[*client]uint64
+	h.out.Freeze(func() bool {
+		err = from.prepare(func(st *handover.State) { numbers = h.hand(st) })
+		return err == nil
+	})
+	if err != nil {
+		h.forgetClients()
+		return err
 	}
-	if err != nil || st == nil {
-		conn.Close()
-		return
+	for c, number := range numbers {
+		h.server.Adopt(c.local, number)
 	}
-	h.hand(st)
-	if st.Err() != nil {
-		fmt.Fprintf(os.Stderr, "the clients of process %d: %v\n", process, st.Err())
-	}
-	left := len(h.clients)
-	done := func() {
-		if left--; left <= 0 {
-			_, _ = conn.Write([]byte{1})
-			go h.settle(conn)
-		}
-	}
-	for _, c := range h.clients {
-		answered := c.local.Answer
-		c.local.Answer = func(number uint64, answer []byte) {
-			if number == 0 {
-				done()
-				return
-			}
-			answered(number, answer)
-		}
-		for _, change := range c.unsent {
-			c.local.Send(change)
-		}
-		c.unsent = nil
-	}
+	h.afterAdoptions(func() {
+		from.adopted()
+		h.out.Resume() // the other process may have taken announcements of requests
+	})
+	h.sendUnsent()
 	for _, c := range h.clients {
 		h.service.(mover).resume(c)
 	}
 	h.door()
 	h.door = nil
 	go h.out.Resume()
+	return nil
 }
 
-// settle looks again for requests once the other process has ended: it may have taken their announcements.
-func (h *Host) settle(conn *net.UnixConn) {
-	defer conn.Close()
-	_, _ = io.Copy(io.Discard, conn)
-	h.out.Resume()
-}
-
-// Between the processes: two lengths, descriptors with a byte for some of them each, the state.
-const (
-	headSize = 16
-	// someFiles is how many the kernel takes at once, at least.
-	someFiles = 200
-)
-
-func give(conn *net.UnixConn, st *handover.State) error {
-	if st.Err() != nil {
-		return st.Err()
+// afterAdoptions runs f on a new goroutine once all nodes know of the adoptions so far. It adopts a client of its own,
+// because a real one may disconnect before its answer.
+func (h *Host) afterAdoptions(f func()) {
+	last := &component.Local{Event: func([]byte) {}}
+	last.Lost = func() {
+		last.Part()
+		go f()
 	}
-	files := st.Files()
-	head := binary.LittleEndian.AppendUint64(nil, uint64(len(st.Bytes())))
-	if _, err := conn.Write(binary.LittleEndian.AppendUint64(head, uint64(len(files)))); err != nil {
-		return err
-	}
-	for len(files) > 0 {
-		n := min(len(files), someFiles)
-		if _, _, err := conn.WriteMsgUnix([]byte{0}, unix.UnixRights(files[:n]...), nil); err != nil {
-			return err
-		}
-		files = files[n:]
-	}
-	_, err := conn.Write(st.Bytes())
-	return err
-}
-
-func receive(conn *net.UnixConn) (*handover.State, error) {
-	var head [headSize]byte
-	if _, err := io.ReadFull(conn, head[:]); err != nil {
-		return nil, err
-	}
-	size, count := binary.LittleEndian.Uint64(head[:]), int(binary.LittleEndian.Uint64(head[8:]))
-	var files []int
-	oob := make([]byte, unix.CmsgSpace(4*someFiles))
-	for len(files) < count {
-		_, n, _, _, err := conn.ReadMsgUnix(head[:1], oob)
-		if err != nil {
-			return nil, err
-		}
-		list, err := unix.ParseSocketControlMessage(oob[:n])
-		if err != nil || len(list) != 1 {
-			return nil, errors.Join(err, io.ErrUnexpectedEOF)
-		}
-		some, err := unix.ParseUnixRights(&list[0])
-		if err != nil || len(some) == 0 {
-			return nil, errors.Join(err, io.ErrUnexpectedEOF)
-		}
-		files = append(files, some...)
-	}
-	data := make([]byte, size)
-	if _, err := io.ReadFull(conn, data); err != nil {
-		return nil, err
-	}
-	return handover.Open(data, files)
+	last.Answer = func(uint64, []byte) { last.Lost() }
+	h.server.Enter(last)
+	h.server.Adopt(last, last.Client().Number)
 }

@@ -395,6 +395,8 @@ func (s *queues) expect(c *client, own *msgClient, id uint64, w *asker) {
 	}
 }
 
+func (s *queues) clearIndex() { clear(s.opens) }
+
 func (s *queues) hand(c *client, st *handover.State) {
 	own := s.of(c)
 	st.Value("own", own)
@@ -404,7 +406,7 @@ func (s *queues) hand(c *client, st *handover.State) {
 			opens = append(opens, o)
 		}
 	}
-	if st.Value("queues", &opens); !st.Saving() {
+	if st.Value("queues", &opens); !st.Saving() && st.Err() == nil {
 		for _, o := range opens {
 			o.client, s.opens[o.id] = c, o
 		}
@@ -484,7 +486,11 @@ func (s *queues) next(o *msgOpening) {
 		o.again = true
 		return
 	}
-	if len(o.waiting) == 0 || s.host.moving != nil {
+	if len(o.waiting) == 0 {
+		return
+	}
+	if m := s.host.moving; m != nil {
+		m.onAbort(func() { s.next(o) })
 		return
 	}
 	o.asking, o.again = true, false

@@ -32,7 +32,9 @@ type line struct {
 func (l *line) Reply(client uint64, msg []byte) { l.to(l.replies, client) <- msg }
 func (l *line) Event(client uint64, msg []byte) { l.to(l.events, client) <- msg }
 func (l *line) Drop(client uint64)              { go l.host.Disconnect(client) }
-func (l *line) Hold()                           {}
+func (l *line) Hold(time.Time) error            { return nil }
+func (l *line) Release()                        {}
+func (l *line) Freeze(transfer func() bool)     { transfer() }
 func (l *line) Hand(uint64, *handover.State)    {}
 func (l *line) Resume()                         {}
 

@@ -34,6 +34,7 @@ type client struct {
 	away     bool // another goroutine serves the requests of a native service
 	moved    bool // from another process, and not served yet
 	watched  bool
+	hangup   int // duplicate of the socket for follow; the connection closes its own at any time
 }
 
 // clients are all of them. mu guards each connection too.
@@ -43,10 +44,10 @@ type clients struct {
 	last uint64
 	all  map[uint64]*client
 
-	// held says that a native service reads no more requests. reading is how many goroutines still do; idle tells of the last one.
-	held    bool
-	reading int
-	idle    sync.Cond
+	// held says that a native service reads no more requests. reading is how many goroutines still do, or admit a client.
+	held     bool
+	reading  int
+	incoming []unix.PollFd // the socket that accept reads, once it runs
 
 	plugin func(kind uint16, number uint32, client uint64, body []byte)
 	// native, if there is one, serves the clients in the place of a plug-in. It may wait, so mu is not held then.
@@ -56,31 +57,49 @@ type clients struct {
 }
 
 // accept takes clients that the daemon passes on, until the daemon has ended.
-func (s *clients) accept(line int) error {
+func (s *clients) accept(line int) (err error) {
+	incoming := unix.PollFd{Fd: int32(line), Events: unix.POLLIN}
+	s.mu.Lock()
+	s.incoming = []unix.PollFd{incoming}
+	s.mu.Unlock()
+	for err == nil {
+		// A client stays in the socket until it is counted, so that Hold cannot miss it.
+		_, _ = unix.Poll([]unix.PollFd{incoming}, -1)
+		s.mu.Lock()
+		s.reading++
+		s.mu.Unlock()
+		err = s.acceptOne(line)
+		s.mu.Lock()
+		s.reading--
+		s.mu.Unlock()
+	}
+	return err
+}
+
+func (s *clients) acceptOne(line int) error {
 	hello := make([]byte, coroipc.HelloSize+1)
 	oob := make([]byte, unix.CmsgSpace(4))
-	for {
-		n, oobn, _, _, err := unix.Recvmsg(line, hello, oob, unix.MSG_CMSG_CLOEXEC)
-		if errors.Is(err, unix.EINTR) {
-			continue
-		}
-		if err != nil || n == 0 {
-			return os.ErrClosed
-		}
-		list, err := unix.ParseSocketControlMessage(oob[:oobn])
-		if err != nil || len(list) != 1 {
-			continue
-		}
-		fds, err := unix.ParseUnixRights(&list[0])
-		if err != nil || len(fds) != 1 {
-			continue
-		}
-		if c := s.enter(hello[:n], fds[0]); c != nil && s.native != nil {
-			who := c.conn.Credentials()
-			s.native.Connect(c.id, who.UID, int(who.PID))
-			s.connected(c.id, true)
-		}
+	n, oobn, _, _, err := unix.Recvmsg(line, hello, oob, unix.MSG_CMSG_CLOEXEC|unix.MSG_DONTWAIT)
+	if errors.Is(err, unix.EINTR) || errors.Is(err, unix.EAGAIN) {
+		return nil
 	}
+	if err != nil || n == 0 {
+		return os.ErrClosed
+	}
+	list, err := unix.ParseSocketControlMessage(oob[:oobn])
+	if err != nil || len(list) != 1 {
+		return nil
+	}
+	fds, err := unix.ParseUnixRights(&list[0])
+	if err != nil || len(fds) != 1 {
+		return nil
+	}
+	if c := s.enter(hello[:n], fds[0]); c != nil && s.native != nil {
+		who := c.conn.Credentials()
+		s.native.Connect(c.id, who.UID, int(who.PID))
+		s.connected(c.id, true)
+	}
+	return nil
 }
 
 func (s *clients) enter(hello []byte, fd int) *client {
@@ -99,12 +118,33 @@ func (s *clients) enter(hello []byte, fd int) *client {
 		return nil
 	}
 	s.last++
-	c := &client{id: s.last, conn: conn, work: make(chan struct{}, 1)}
-	s.all[c.id] = c
+	c, err := s.add(s.last, conn)
+	if err != nil {
+		conn.Close()
+		return nil
+	}
 	if s.native == nil {
 		s.plugin(toConnect, 0, c.id, nil)
 	}
 	return c
+}
+
+// add registers a connection. It acquires all that serving the client needs.
+func (s *clients) add(id uint64, conn *coroipc.ServerConn) (*client, error) {
+	fd, err := unix.FcntlInt(uintptr(conn.Fd()), unix.F_DUPFD_CLOEXEC, 0)
+	if err != nil {
+		return nil, os.NewSyscallError("dup", err)
+	}
+	s.all[id] = &client{id: id, conn: conn, work: make(chan struct{}, 1), hangup: fd}
+	return s.all[id], nil
+}
+
+func (s *clients) remove(c *client) {
+	c.gone = true
+	delete(s.all, c.id)
+	if !c.watched {
+		unix.Close(c.hangup)
+	}
 }
 
 // connected begins to serve a client, or drops it if the plug-in does not want it.
@@ -136,15 +176,10 @@ func (s *clients) watch(c *client) {
 		}
 		return true
 	})
-	fd, err := unix.Dup(c.conn.Fd()) // the connection closes its own at any time
-	if err != nil {
-		s.end(c)
-		return
-	}
 	if s.native == nil {
 		go s.serve(c)
 	}
-	go s.follow(c, fd)
+	go s.follow(c, c.hangup)
 }
 
 // batch is how many requests are read at once.
@@ -175,7 +210,7 @@ func (s *clients) look(c *client) {
 	s.mu.Lock()
 	away := len(list) > 0 || n == batch
 	if c.away = away; !away {
-		s.read()
+		s.reading--
 	}
 	s.mu.Unlock()
 	if !away {
@@ -187,17 +222,10 @@ func (s *clients) look(c *client) {
 		}
 		s.mu.Lock()
 		c.away = false
-		s.read()
+		s.reading--
 		s.mu.Unlock()
 		s.look(c)
 	}()
-}
-
-// read says that a goroutine has given all that it has read to the service.
-func (s *clients) read() {
-	if s.reading--; s.reading == 0 && s.held {
-		s.idle.Broadcast()
-	}
 }
 
 // serve handles requests as they come.
@@ -255,9 +283,8 @@ func (s *clients) end(c *client) {
 	if c.gone {
 		return
 	}
-	c.gone = true
+	s.remove(c)
 	c.conn.Close()
-	delete(s.all, c.id)
 	if s.native != nil {
 		go s.native.Disconnect(c.id)
 	} else {
@@ -314,6 +341,9 @@ func (s *clients) event(id uint64, msg []byte) {
 }
 
 func (s *clients) drain(c *client) {
+	if c.moved { // flow control needs the waiter; Resume starts it and drains
+		return
+	}
 	for len(c.queue) > 0 {
 		err := c.conn.Event(c.queue[0])
 		if errors.Is(err, unix.EAGAIN) {

@@ -1,40 +1,68 @@
 package plugin
 
 import (
+	"errors"
 	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 )
 
-// Hold, Hand and Resume move the connections of a native service to the next process.
+// These methods move the connections of a native service to the next process.
 
-// Hold reads no more requests. It returns when the service has had all that were read.
-func (s *clients) Hold() {
+// holdInterval is how often Hold looks for work in progress.
+const holdInterval = 100 * time.Microsecond
+
+// Hold reads no more requests. It returns when the service has had all that were read, and all new clients.
+func (s *clients) Hold(deadline time.Time) error {
+	for ; time.Now().Before(deadline); time.Sleep(holdInterval) {
+		s.mu.Lock()
+		s.held = true
+		waiting, err := unix.Poll(s.incoming, 0)
+		idle := s.reading == 0 && waiting == 0 && err == nil
+		s.mu.Unlock()
+		if idle {
+			return nil
+		}
+	}
+	return errors.New("requests in progress did not complete in time")
+}
+
+// Release undoes Hold.
+func (s *clients) Release() {
+	s.mu.Lock()
+	s.held = false
+	s.mu.Unlock()
+	s.Resume()
+}
+
+// Freeze calls transfer while nothing else uses the connections, and detaches all of them unless it returns true.
+func (s *clients) Freeze(transfer func() (keep bool)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.held = true
-	s.idle.L = &s.mu
-	for s.reading > 0 {
-		s.idle.Wait()
+	if transfer() {
+		return
+	}
+	for _, c := range s.all {
+		s.remove(c)
+		c.conn.Detach()
 	}
 }
 
-// Hand saves a connection, or restores it.
+// Hand saves a connection, or restores it. Freeze holds the mutex.
 func (s *clients) Hand(id uint64, st *handover.State) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	var held coroipc.Held
 	var fds []int
-	c := s.all[id]
-	if st.Saving() && c != nil {
+	var queue [][]byte
+	if c := s.all[id]; st.Saving() && c != nil {
 		var err error
-		if held, fds, err = c.conn.Hold(); err != nil {
-			fds = nil // it has to connect again
-		}
-		c.conn.Leave()
-		c.gone = true
-		delete(s.all, id)
+		held, fds, err = c.conn.Hold()
+		queue = c.queue
+		st.Fail(err)
 	}
 	n := len(fds)
 	st.Value("descriptors", &n)
@@ -44,25 +72,40 @@ func (s *clients) Hand(id uint64, st *handover.State) {
 	for i := range fds {
 		st.File(fmt.Sprint("descriptor ", i), &fds[i])
 	}
-	var queue [][]byte
-	if c != nil {
-		queue = c.queue
-	}
 	st.Value("connection", &held)
-	if st.Value("events", &queue); st.Saving() {
+	if st.Value("events", &queue); st.Saving() || st.Err() != nil {
 		return
 	}
-	conn, err := s.l.Resume(&held, fds)
-	if err != nil {
-		go s.native.Disconnect(id)
-		return
+	for i, fd := range st.Files() {
+		if slices.Contains(fds, fd) {
+			st.Files()[i] = -1
+		}
 	}
+	if err := s.restore(id, &held, fds, queue); err != nil {
+		st.Fail(fmt.Errorf("restoring the connection of process %d: %w", held.Client.PID, err))
+	}
+}
+
+func (s *clients) restore(id uint64, held *coroipc.Held, fds []int, queue [][]byte) error {
 	s.last = max(s.last, id)
-	c = &client{id: id, conn: conn, work: make(chan struct{}, 1), queue: queue, moved: true}
+	if *held == (coroipc.Held{}) { // it disconnected just before the transfer
+		go s.native.Disconnect(id)
+		return nil
+	}
+	conn, err := s.l.Resume(held, fds)
+	if err != nil {
+		return err
+	}
+	c, err := s.add(id, conn)
+	if err != nil {
+		conn.Detach()
+		return err
+	}
+	c.queue, c.moved = queue, true
 	for _, event := range queue {
 		c.queued += len(event)
 	}
-	s.all[id] = c
+	return nil
 }
 
 // Resume serves the connections that were restored, or looks again for requests that nothing announces.
