@@ -65,6 +65,8 @@ type Server struct {
 	process  uint32
 	listener net.Listener
 
+	handshakes sync.WaitGroup // accept, and the clients that it has not admitted yet
+
 	mu       sync.Mutex // guards all below, and the service
 	self     replica.Member
 	machine  *replica.Machine
@@ -160,7 +162,7 @@ func (s *Server) run(ctx context.Context) error {
 		s.Do(s.Ready)
 	}
 	_, _ = sd.SdNotify(false, sd.SdNotifyReady+"\nX_VERSION="+s.Version)
-	go s.accept(life, listener, end)
+	s.handshakes.Go(func() { s.accept(life, listener, end) })
 	select {
 	case <-life.Done():
 		return context.Cause(life)

@@ -48,6 +48,7 @@ func (s *Server) accept(ctx context.Context, l net.Listener, end context.CancelC
 			end(fmt.Errorf("component %s: %w", s.Name, err))
 			return
 		}
+		s.handshakes.Add(1)
 		go s.serve(ctx, conn.(*net.UnixConn))
 	}
 }
@@ -55,6 +56,8 @@ func (s *Server) accept(ctx context.Context, l net.Listener, end context.CancelC
 // serve greets a client and handles its requests.
 func (s *Server) serve(ctx context.Context, conn *net.UnixConn) {
 	defer conn.Close()
+	admitted := sync.OnceFunc(s.handshakes.Done)
+	defer admitted()
 	in := bufio.NewReader(conn)
 	k, number, body, err := readFrame(in)
 	if err != nil || k != kindHello || string(body) != protocol {
@@ -82,6 +85,7 @@ func (s *Server) serve(ctx context.Context, conn *net.UnixConn) {
 	} else {
 		c.write(frame(kindHello, number, []byte(s.Version)))
 	}
+	admitted()
 	err = c.requests(in)
 	c.leave(err)
 }
@@ -258,8 +262,23 @@ func (c *session) leave(err error) {
 	}
 }
 
+// awaitHandshakes lets the clients that were accepted before the listener was closed take part in a move.
+func (s *Server) awaitHandshakes() {
+	replaced := false
+	if s.Do(func() { replaced = s.Beside() }); !replaced {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), movePatience)
+	go func() {
+		s.handshakes.Wait()
+		cancel()
+	}()
+	<-ctx.Done()
+}
+
 // move has all clients go on with another version of the service on this node, if there is one.
 func (s *Server) move() {
+	s.awaitHandshakes()
 	s.mu.Lock()
 	if !s.Beside() || len(s.sessions) == 0 {
 		s.mu.Unlock()
