@@ -77,6 +77,32 @@ Provides: corosync-devel%{?_isa} = %{version}-%{release}
 %description -n corosynclib-devel
 Headers, manual pages and links for programs that use the client libraries.
 
+# Successors of the packages of 3.1.7+go1. Obsoletes would erase corosync-go, whose script then stops and disables
+# the service.
+%package go
+Summary:  Cluster engine: transitional package for the daemon and tools
+Epoch:    0
+Requires: corosync >= 1:3.2.0+go
+
+%description go
+The daemon and tools are now in the package corosync.
+
+%package go-libs
+Summary:  Cluster engine: transitional package for the client libraries
+Epoch:    0
+Requires: corosynclib%{?_isa} >= 3.2.0+go
+
+%description go-libs
+The client libraries are now in corosynclib.
+
+%package go-dev
+Summary:  Cluster engine: transitional package for the development files
+Epoch:    0
+Requires: corosynclib-devel%{?_isa} >= 3.2.0+go
+
+%description go-dev
+The development files are now in corosynclib-devel.
+
 %install
 cp -a %{root}/. %{buildroot}
 
@@ -85,7 +111,10 @@ cp -a %{root}/. %{buildroot}
 %post
 [ -x /usr/bin/systemctl ] && systemctl daemon-reload >/dev/null 2>&1 || :
 if [ "$1" -eq 1 ]; then
-    [ -x /usr/bin/systemctl ] && systemctl --no-reload preset corosync.service corosync-notifyd.service >/dev/null 2>&1 || :
+    # A unit that was enabled under corosync-go stays enabled.
+    for unit in corosync.service corosync-notifyd.service; do
+        { systemctl is-enabled "$unit" || systemctl --no-reload preset "$unit"; } >/dev/null 2>&1 || :
+    done
 elif [ -e /etc/corosync/corosync.conf ] && ! reason=$(/usr/sbin/corosync -t 2>&1 >/dev/null); then
     echo "corosync: do not restart it yet, the new daemon could not start with this configuration:" >&2
     echo "$reason" >&2
@@ -97,11 +126,34 @@ if [ "$1" -eq 0 ] && [ -x /usr/bin/systemctl ]; then
 fi
 
 %posttrans
-# In an upgrade of our own daemon the new one takes the place of the running one. Another daemon runs on.
-/usr/sbin/corosync-cfgtool --replace >/dev/null 2>&1 || :
+%include %{live_upgrade}
+if ! daemon_is_running; then
+    :
+elif daemon_needs_restart; then
+    echo "corosync: upgrade pending: the running daemon has no live upgrade." >&2
+    echo "Move the resources off this node, then run: systemctl restart corosync" >&2
+else
+    replace
+fi
+
+%posttrans plugin
+%include %{live_upgrade}
+upgrade_services
+
+%postun plugin
+%include %{live_upgrade}
+# A downgrade to release 06049e7. A trigger on that version would also fire in an upgrade from it.
+if [ "$1" -ge 1 ] && rpm --quiet -q corosync-plugin-3.2.0+go20261224.083958; then
+    downgrade_services
+fi
 
 %postun
+%include %{live_upgrade}
 [ -x /usr/bin/systemctl ] && systemctl daemon-reload >/dev/null 2>&1 || :
+# A downgrade to release 06049e7, which hides why a live upgrade failed.
+if [ "$1" -ge 1 ] && daemon_is_running && rpm --quiet -q corosync-3.2.0+go20261224.083958; then
+    replace
+fi
 
 # The file in uidgid.d names the user, and corosync starts with no unknown one.
 %pre exporter
@@ -155,6 +207,10 @@ fi
 %exclude /usr/share/man/man8/corosync-exporter.8*
 %dir /var/lib/corosync
 %dir /var/log/cluster
+
+%files go
+%files go-libs
+%files go-dev
 
 %files plugin
 %license /usr/share/licenses/corosync/LICENSE
