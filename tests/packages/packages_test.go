@@ -176,7 +176,7 @@ func TestSwap(t *testing.T) {
 		newer(s, old)
 		back := "apt-get install -y --allow-downgrades corosync=" + old
 		if os.Getenv("COROSYNC_LONG_TESTS") != "" {
-			// The way back with a later release, as packaging/README.md has it.
+			// The way back with a later release, as docs/upgrading.md has it.
 			s.run("printf 'Package: corosync corosync-notifyd\\nPin: version 3.1.99*\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/corosync")
 			back = "apt-get upgrade -y --allow-downgrades"
 		}
@@ -209,8 +209,8 @@ func refused(s *system) {
 	})
 }
 
-// newer lets the distribution bring a release after the one that was installed. Ours stays.
-func newer(s *system, old string) {
+// offerNewer adds version 3.1.99-1 of the distribution's package to apt's sources.
+func offerNewer(s *system, old string) {
 	s.t.Helper()
 	s.run(`set -e; cd /root; dpkg-deb -R /var/cache/apt/archives/corosync_` + old + `_*.deb next
 sed -i 's/^Version: .*/Version: 3.1.99-1/' next/DEBIAN/control; mkdir /srv/next; dpkg-deb -Zgzip -b next /srv/next/corosync_3.1.99-1_amd64.deb >/dev/null
@@ -220,6 +220,12 @@ echo 'deb [trusted=yes] file:/srv/next ./' >/etc/apt/sources.list.d/next.list`)
 	if out := s.run("apt-cache policy corosync"); !strings.Contains(out, "3.1.99-1") {
 		s.t.Fatalf("apt does not see the next release:\n%s", out)
 	}
+}
+
+// newer lets the distribution bring a release after the one that was installed. Ours stays.
+func newer(s *system, old string) {
+	s.t.Helper()
+	offerNewer(s, old)
 	for _, c := range []string{"apt-get upgrade -y", "apt-get full-upgrade -y", "apt-get autoremove -y"} {
 		swap(s, c, ours)
 	}

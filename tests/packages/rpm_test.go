@@ -8,15 +8,16 @@ import (
 	"testing"
 )
 
-// dnf puts our daemon in the place of Fedora's, and back. The packages that need corosync stay, and so does the service.
-func TestDnf(t *testing.T) {
+// rpmSystem boots a system that runs a stand-in for Fedora's corosync, with our repositories in /srv/dnf.
+func rpmSystem(t *testing.T) *system {
+	t.Helper()
 	long(t)
 	for _, p := range []string{"rpmbuild", "createrepo_c"} {
 		if _, err := exec.LookPath(p); err != nil {
 			t.Skipf("needs %s", p)
 		}
 	}
-	const suite = "bookworm dnf"
+	const suite = "bookworm rpm"
 	root := base(t, suite)
 	top, err := filepath.Abs("../..")
 	if err != nil {
@@ -56,14 +57,20 @@ func TestDnf(t *testing.T) {
 	s := start(t, suite, "n1", nil)
 	s.put("/srv", fedora)
 	s.put("/srv", ourRepo)
-	repo := func(name, path string) string {
-		return "printf '[" + name + "]\\nname=" + name + "\\nbaseurl=file:///srv/" + path + "\\ngpgcheck=0\\n' >/etc/yum.repos.d/" + name + ".repo\n"
-	}
-	s.run("systemctl stop pacemaker; rm /etc/logrotate.d/corosync; mkdir -p /etc/yum.repos.d\n" + repo("fedora", "fedora"))
+	s.run("systemctl stop pacemaker; rm /etc/logrotate.d/corosync; mkdir -p /etc/yum.repos.d\n" + dnfRepository("fedora", "fedora"))
 	s.run("dnf install -y corosync corosynclib-devel pacemaker pcs dlm sbd corosync-qdevice")
 	cluster(s, configuration(0))
 	s.run("systemctl enable corosync")
+	return s
+}
 
+func dnfRepository(name, path string) string {
+	return "printf '[" + name + "]\\nname=" + name + "\\nbaseurl=file:///srv/" + path + "\\ngpgcheck=0\\n' >/etc/yum.repos.d/" + name + ".repo\n"
+}
+
+// dnf puts our daemon in the place of Fedora's, and back. The packages that need corosync stay, and so does the service.
+func TestDnf(t *testing.T) {
+	s := rpmSystem(t)
 	state := func(release string) {
 		t.Helper()
 		if v := s.run("corosync -v | head -1; rpm -q corosync"); !strings.Contains(v, "'"+release) {
@@ -75,14 +82,14 @@ func TestDnf(t *testing.T) {
 		s.run("systemctl is-enabled corosync && systemctl is-active corosync && systemctl restart corosync && corosync-quorumtool -s")
 	}
 	pid := s.run("pidof corosync")
-	s.run(repo("ours", "dnf/main") + "dnf upgrade -y corosync")
+	s.run(dnfRepository("ours", "dnf/main") + "dnf upgrade -y corosync")
 	if now := s.run("pidof corosync"); now != pid {
 		t.Errorf("the upgrade has restarted the daemon")
 	}
 	state(ours)
 	s.run("dnf downgrade -y corosync")
 	state(theirs)
-	s.run(repo("ours-libraries", "dnf/libraries") + "dnf upgrade -y")
+	s.run(dnfRepository("ours-libraries", "dnf/libraries") + "dnf upgrade -y")
 	state(ours)
 	if out := s.run("rpm -q corosynclib corosynclib-devel pacemaker pcs dlm sbd corosync-qdevice"); strings.Contains(out, "not installed") ||
 		strings.Count(out, "-3.2.0+go") != 2 {

@@ -29,7 +29,8 @@ func script(t *testing.T, name string) string {
 
 // kinds are what base systems have besides the cluster software of an administrator's node: packages, and what commands do.
 var kinds = map[string]struct{ packages, commands string }{
-	"dnf":         {packages: "dnf rpm"},
+	"rpm":         {"dnf dnf-plugins-core rpm", "rm /etc/dnf/plugins/local.conf"}, // Fedora does not install that plug-in
+	"qb":          {packages: "libqb-dev"},
 	"development": {packages: "libsam4 gcc libc6-dev dpkg-dev pkg-config libcpg-dev libcmap-dev libcfg-dev libquorum-dev libvotequorum-dev libsam-dev"},
 	"clients":     {packages: "sbd dlm-controld"},
 	"upgrade":     {commands: fetchUpgrade},

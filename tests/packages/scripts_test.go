@@ -1,0 +1,137 @@
+package packages
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// mockNode sets up, in the current directory, a systemd node with a running daemon (process 7) and five services, of
+// which three run a deleted corosync-plugin. Commands that affect the daemon are logged in the file "actions".
+const mockNode = `
+mkdir -p usr/sbin run/systemd/system proc/7 proc/8 proc/9 proc/10 etc/corosync etc/init.d etc/logrotate.d
+touch actions etc/corosync/corosync.conf etc/init.d/corosync etc/logrotate.d/corosync
+chmod +x etc/init.d/corosync
+ln -s / proc/7/root
+ln -s '/usr/sbin/corosync-plugin (deleted)' proc/8/exe
+ln -s /usr/sbin/corosync-plugin proc/9/exe
+ln -s '/srv/kv (deleted)' proc/10/exe
+mock() { printf '#!/bin/sh\n%s\n' "$2" >"usr/sbin/$1"; chmod +x "usr/sbin/$1"; }
+log='echo "$*" >>actions'
+for c in deb-systemd-helper update-rc.d systemd-run; do mock $c :; done
+for c in deb-systemd-invoke invoke-rc.d corosync-cfgtool; do mock $c "$log"; done
+mock systemctl 'case "$*" in show*) echo 7;; *is-active*) [ ! -e inactive ];; *daemon-reload) ;; *) '"$log;; esac"
+mock corosync-cmapctl 'cat <<END
+runtime.components.openais_amf.pid (u32) = 8
+runtime.components.openais_amf.program (str) = /usr/sbin/corosync-plugin
+runtime.components.openais_ckpt.pid (u32) = 8
+runtime.components.openais_ckpt.program (str) = /usr/sbin/corosync-plugin
+runtime.components.openais_evt.pid (u32) = 8
+runtime.components.openais_evt.program (str) = /opt/evt.lcrso
+runtime.components.kv.pid (u32) = 10
+runtime.components.openais_lck.pid (u32) = 9
+runtime.replace.program (str) = no
+END'
+failing() { mock corosync-cfgtool "$log; echo 'failed: the reason'; exit 1"; }
+cmap_error() { mock corosync-cmapctl "echo Error $1 >&2; exit 1"; }
+upstream() { cmap_error CS_ERR_NOT_EXIST; }
+sysv() { rm -r run/systemd; mock systemctl 'exit 1'; echo 7 >run/corosync.pid; }
+stopped() { rm -r proc/7; }
+chrooted() { ln -sfn "$PWD" proc/7/root; }
+`
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+// maintainerScript returns a file of packaging/debian or a %section of the spec file, with its paths moved below root.
+func maintainerScript(t *testing.T, name, root string) string {
+	t.Helper()
+	var text string
+	functions := readFile(t, "../../packaging/live-upgrade.sh")
+	if strings.HasPrefix(name, "%") {
+		section := regexp.MustCompile(`(?ms)^` + name + `\n%include %\{live_upgrade\}\n(.*?)^%`).
+			FindStringSubmatch(readFile(t, "../../packaging/rpm/corosync.spec"))
+		if section == nil || strings.Contains(functions, "%") {
+			t.Fatalf("the spec file has no %s, or rpm would expand a macro in live-upgrade.sh", name)
+		}
+		text = functions + section[1]
+	} else {
+		text = strings.ReplaceAll(readFile(t, "../../packaging/debian/"+name), "#LIVE_UPGRADE#", functions)
+	}
+	return regexp.MustCompile(`\B/(etc|proc|run|usr|var)/`).ReplaceAllString(text, root+"/$1/")
+}
+
+func TestMaintainerScripts(t *testing.T) {
+	const (
+		postinst = "corosync.postinst"
+		plugin   = "corosync-plugin.postinst"
+		upgrade  = "configure 1"
+		service  = "--replace openais_ckpt /usr/sbin/corosync-plugin"
+		reason   = "failed: the reason"
+	)
+	for _, c := range []struct{ name, script, args, setup, actions, output string }{
+		{"upgrade", postinst, upgrade, "", "--replace", "without a restart"},
+		{"failure", postinst, upgrade, "failing", "--replace", reason},
+		{"failure without systemd", postinst, upgrade, "sysv; failing", "--replace", reason},
+		{"busy daemon", postinst, upgrade, "failing; cmap_error CS_ERR_TRY_AGAIN", "--replace", reason},
+		{"missing tools", postinst, upgrade, "rm usr/sbin/corosync-*", "", "upgrade pending"},
+		{"C daemon", postinst, upgrade, "upstream", "restart corosync.service", "no live upgrade"},
+		{"C daemon without systemd", postinst, upgrade, "sysv; upstream", "corosync restart", "no live upgrade"},
+		{"C daemon outside its unit", postinst, upgrade, "upstream; touch inactive", "", "upgrade pending"},
+		{"corosync-go", postinst, "configure", "upstream", "restart corosync.service", "no live upgrade"},
+		{"first installation", postinst, "configure", "stopped", "start corosync.service", ""},
+		{"stopped", postinst, upgrade, "stopped", "", ""},
+		{"chroot", postinst, upgrade, "chrooted", "", ""},
+		{"aborted", postinst, "abort-upgrade 1", "", "", ""},
+		{"policy forbids", postinst, upgrade, "mock policy-rc.d 'exit 101'", "", "policy-rc.d forbids"},
+		{"policy allows", postinst, upgrade, "mock policy-rc.d 'exit 104'", "--replace", "without a restart"},
+		{"downgrade", "corosync.postrm", "upgrade 1:" + releaseVersion, "failing", "--replace", reason},
+		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + releaseVersion, "sysv", "--replace", "warning"},
+		{"no downgrade", "corosync.postrm", "upgrade 1:3.2.0+go20990101.000000", "", "", ""},
+		{"services", plugin, upgrade, "", "--replace", "plugin: openais_amf openais_ckpt openais_evt\n"},
+		{"services up to date", plugin, upgrade, "ln -sf corosync-plugin proc/8/exe", "", ""},
+		{"services fail", plugin, upgrade, "failing", "--replace", reason},
+		{"services unknown", plugin, upgrade, "cmap_error CS_ERR_LIBRARY", "", "CS_ERR_LIBRARY"},
+		{"services in a chroot", plugin, upgrade, "chrooted", "", ""},
+		{"services downgrade", "corosync-plugin.postrm", "upgrade " + releaseVersion, "", service, "openais_amf would disconnect"},
+		{"rpm upgrade", "%posttrans", "", "", "--replace", "without a restart"},
+		{"rpm failure", "%posttrans", "", "failing", "--replace", reason},
+		{"rpm C daemon", "%posttrans", "", "upstream", "", "systemctl restart corosync"},
+		{"rpm stopped", "%posttrans", "", "stopped", "", ""},
+		{"rpm chroot", "%posttrans", "", "chrooted", "", ""},
+		{"rpm downgrade", "%postun", "1", "failing; mock rpm :", "--replace", reason},
+		{"rpm no downgrade", "%postun", "1", "mock rpm 'exit 1'", "", ""},
+		{"rpm services downgrade", "%postun plugin", "1", "mock rpm :", service, "openais_evt would disconnect"},
+		{"rpm services", "%posttrans plugin", "", "", "--replace", "without a restart"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			root := t.TempDir()
+			shell := func(args ...string) string {
+				cmd := exec.Command("sh", args...)
+				cmd.Dir, cmd.Env = root, []string{"PATH=" + root + "/usr/sbin:/usr/bin:/bin"}
+				out, err := cmd.CombinedOutput()
+				if err != nil {
+					t.Fatalf("%v\n%s", err, out)
+				}
+				return string(out)
+			}
+			shell("-ec", mockNode+c.setup)
+			out := shell(append([]string{"-c", maintainerScript(t, c.script, root), c.script}, strings.Fields(c.args)...)...)
+			if !strings.Contains(out, c.output) || c.output == "" && out != "" {
+				t.Errorf("output %q, want %q", out, c.output)
+			}
+			if got := strings.TrimSpace(readFile(t, filepath.Join(root, "actions"))); got != c.actions {
+				t.Errorf("actions %q, want %q", got, c.actions)
+			}
+		})
+	}
+}
