@@ -49,7 +49,7 @@ func TestCalls(t *testing.T) {
 	if got, err := c.NodeAddrs(ctx, 9); got != nil || !errors.Is(err, cserr.NotExist) {
 		t.Error(got, err)
 	}
-	if s, err := c.NodeStatus(ctx, 2); s.NodeID != 2 || err != nil {
+	if s, err := c.NodeStatus(ctx, 2); s.NodeID != 2 || s.Version != ipcmsg.CfgNodeStatusV1 || err != nil {
 		t.Error(s, err)
 	}
 	if _, err := c.NodeStatus(ctx, 9); !errors.Is(err, cserr.FailedOperation) {

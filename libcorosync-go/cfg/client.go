@@ -24,45 +24,21 @@ const (
 )
 
 // Interface is a link in short form.
-type Interface struct {
-	Name   string // number and address
-	Status string // "OK", or one character per node
-}
+// Name holds the link number and address. Status is "OK", or one character per node.
+type Interface = ipcmsg.CfgInterface
 
 // MaxLinks is how many links a node can have.
 const MaxLinks = ipcmsg.CfgLinksMax
 
 // NodeStatus is a node as this daemon sees it.
-type NodeStatus struct {
-	NodeID    uint32
-	Reachable bool
-	Remote    bool // there is a node in between; libknet has no such nodes yet
-	External  bool // others told of it; libknet has no such nodes yet
-	// Versions of the protocol on the wire that the node speaks, and the one in use; 0 if not known.
-	OnwireMin, OnwireMax, OnwireVer uint8
-
-	Links [MaxLinks]LinkStatus // by number
-}
+// [ipcmsg.CfgNodeStatus] lists the fields. Links is indexed by link number. Error and Version describe the
+// response and can be ignored. Remote and External are for indirectly connected nodes, which libknet does not support.
+type NodeStatus = ipcmsg.CfgNodeStatus
 
 // LinkStatus is a link to a node.
-type LinkStatus struct {
-	Enabled      bool // configured
-	Connected    bool
-	DynConnected bool   // its address was learnt, not configured
-	MTU          uint32 // bytes of data per packet
-	Src, Dst     string
-}
-
-func nodeStatus(s ipcmsg.CfgNodeStatus) NodeStatus {
-	n := NodeStatus{
-		NodeID: s.NodeID, Reachable: s.Reachable, Remote: s.Remote, External: s.External,
-		OnwireMin: s.OnwireMin, OnwireMax: s.OnwireMax, OnwireVer: s.OnwireVer,
-	}
-	for i, l := range s.Links {
-		n.Links[i] = LinkStatus(l)
-	}
-	return n
-}
+// Its fields are Enabled (configured), Connected, DynConnected (the address was learned, not configured),
+// MTU (payload bytes per packet), Src and Dst.
+type LinkStatus = ipcmsg.CfgLinkStatus
 
 // Options of Dial. The zero value is good for a client that only asks and commands.
 type Options struct {
@@ -107,11 +83,7 @@ func (c *Client) RingStatus(ctx context.Context) ([]Interface, error) {
 	if err != nil {
 		return nil, call.Failed(err, nil, "cfg: status of the links")
 	}
-	links := make([]Interface, len(r.Interfaces))
-	for i, l := range r.Interfaces {
-		links[i] = Interface(l)
-	}
-	return links, nil
+	return r.Interfaces, nil
 }
 
 // RingReenable was the repair of a redundant ring; daemons of 3.x answer
@@ -132,7 +104,7 @@ func (c *Client) NodeStatus(ctx context.Context, node uint32) (NodeStatus, error
 	if err != nil {
 		return NodeStatus{}, call.Failed(err, call.Reasons{cserr.FailedOperation: "there is no such node"}, "cfg: status of node %d", node)
 	}
-	return nodeStatus(s), nil
+	return s, nil
 }
 
 // KillNode ends the daemon of a node; the reason, at most 255 bytes

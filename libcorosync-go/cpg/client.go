@@ -52,17 +52,12 @@ const (
 const DeliverInitialTotemConf = 1
 
 // Address is a member: a process on a node. Reason says why it joined or left.
-type Address struct {
-	NodeID uint32
-	PID    uint32
-	Reason uint32 // ReasonJoin...
-}
+// Its fields are NodeID, PID and Reason, such as [ReasonJoin].
+type Address = ipcmsg.CPGAddress
 
 // RingID names a configuration of the ring.
-type RingID struct {
-	NodeID uint32 // the node that speaks for the others
-	Seq    uint64
-}
+// Its fields are NodeID, the representative, and Seq. Packages cpg, quorum and votequorum share this type.
+type RingID = ipcmsg.RingID
 
 // Callbacks of Dispatch; those that are nil are skipped. Group names and
 // payloads are valid during the call only; address lists belong to the callback.
@@ -331,18 +326,7 @@ func (c *Client) Members(ctx context.Context, group []byte) ([]Address, error) {
 	if err != nil {
 		return nil, call.Failed(err, reasons, "cpg: members of %q", group)
 	}
-	return addresses(r.Members), nil
-}
-
-func addresses(list []ipcmsg.CPGAddress) []Address {
-	if list == nil {
-		return nil
-	}
-	out := make([]Address, len(list))
-	for i, a := range list {
-		out[i] = Address(a)
-	}
-	return out
+	return r.Members, nil
 }
 
 // LocalNode returns the id of the local node.

@@ -37,7 +37,7 @@ func (c *Client) handle(b []byte) error {
 			delete(c.assemblies, sender{a.NodeID, a.PID})
 		}
 		if c.calls.Confchg != nil {
-			c.calls.Confchg(e.Group, addresses(e.Members), addresses(e.Left), addresses(e.Joined))
+			c.calls.Confchg(e.Group, e.Members, e.Left, e.Joined)
 		}
 	case ipcmsg.CPGEventTotemConfchg:
 		e, err := ipcmsg.ParseCPGTotemConfchgEvent(b)
@@ -45,7 +45,7 @@ func (c *Client) handle(b []byte) error {
 			return call.Malformed(err)
 		}
 		if c.calls.TotemConfchg != nil {
-			c.calls.TotemConfchg(RingID(e.RingID), e.Members)
+			c.calls.TotemConfchg(e.RingID, e.Members)
 		}
 	case ipcmsg.CPGEventSafe:
 		e, err := ipcmsg.ParseCPGSafeEvent(b)

@@ -29,10 +29,8 @@ const (
 )
 
 // RingID names a configuration of the cluster.
-type RingID struct {
-	NodeID uint32 // the node that speaks for the others
-	Seq    uint64
-}
+// Its fields are NodeID, the representative, and Seq. Packages cpg, quorum and votequorum share this type.
+type RingID = ipcmsg.RingID
 
 // Callbacks of Run and Dispatch; those that are nil are skipped. Slices belong to
 // the callback. A client gets either Notify, or Quorum and NodeList.
@@ -165,7 +163,7 @@ func (q *Client) handle(b []byte) error {
 			return call.Malformed(err)
 		}
 		if q.calls.Quorum != nil {
-			q.calls.Quorum(e.Quorate, RingID(e.RingID), e.View)
+			q.calls.Quorum(e.Quorate, e.RingID, e.View)
 		}
 	case q.model == ipcmsg.QuorumModelV1 && h.ID == ipcmsg.QuorumEventV1NodeList:
 		e, err := ipcmsg.ParseQuorumV1NodeListEvent(b)
@@ -173,7 +171,7 @@ func (q *Client) handle(b []byte) error {
 			return call.Malformed(err)
 		}
 		if q.calls.NodeList != nil {
-			q.calls.NodeList(RingID(e.RingID), e.Members, e.Joined, e.Left)
+			q.calls.NodeList(e.RingID, e.Members, e.Joined, e.Left)
 		}
 	default:
 		return call.UnknownEvent("quorum", h.ID)

@@ -49,16 +49,12 @@ const (
 const QdeviceNode = 0
 
 // RingID names a configuration of the cluster.
-type RingID struct {
-	NodeID uint32 // the node that speaks for the others
-	Seq    uint64
-}
+// Its fields are NodeID, the representative, and Seq. Packages cpg, quorum and votequorum share this type.
+type RingID = ipcmsg.RingID
 
 // Node is a node with its state.
-type Node struct {
-	NodeID uint32 // 0 is the quorum device
-	State  uint32 // Member, Dead or Leaving; 0 for the quorum device
-}
+// Its fields are NodeID and State: [Member], [Dead] or [Leaving]. Both are 0 for the quorum device.
+type Node = ipcmsg.VotequorumNode
 
 // Info is what the service knows of a node and of the cluster.
 type Info struct {
@@ -220,7 +216,7 @@ func (v *Client) QdeviceUpdate(ctx context.Context, oldName, newName string) err
 // ring, as the last NodeList event named it; another one is
 // [cserr.MessageError].
 func (v *Client) QdevicePoll(ctx context.Context, name string, castVote bool, ring RingID) error {
-	return v.device(ctx, "poll", name, ipcmsg.VotequorumQdevicePollRequest{Name: []byte(name), CastVote: castVote, RingID: ipcmsg.RingID(ring)})
+	return v.device(ctx, "poll", name, ipcmsg.VotequorumQdevicePollRequest{Name: []byte(name), CastVote: castVote, RingID: ring})
 }
 
 // QdeviceMasterWins lets the partition with the voting device be quorate
@@ -276,11 +272,7 @@ func (v *Client) handle(b []byte) error {
 			return call.Malformed(err)
 		}
 		if v.calls.Quorum != nil {
-			nodes := make([]Node, len(e.Nodes))
-			for i, n := range e.Nodes {
-				nodes[i] = Node(n)
-			}
-			v.calls.Quorum(e.Context, e.Quorate, nodes)
+			v.calls.Quorum(e.Context, e.Quorate, e.Nodes)
 		}
 	case ipcmsg.VotequorumEventExpectedVotes:
 		e, err := ipcmsg.ParseVotequorumExpectedVotesEvent(b)
@@ -296,7 +288,7 @@ func (v *Client) handle(b []byte) error {
 			return call.Malformed(err)
 		}
 		if v.calls.NodeList != nil {
-			v.calls.NodeList(e.Context, RingID(e.RingID), e.Members)
+			v.calls.NodeList(e.Context, e.RingID, e.Members)
 		}
 	case ipcmsg.VotequorumEventExtraInfo:
 		e, err := ipcmsg.ParseVotequorumExtraInfoEvent(b)
