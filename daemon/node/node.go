@@ -47,6 +47,10 @@ type Env struct {
 	Net net.Network
 	// Guardian, optional, tells the other nodes when this process has died.
 	Guardian net.Guardian
+	// Transport, optional, is used instead of the one that totem.transport names.
+	//
+	// Deprecated: Set Net to replace the network, or Wire to wrap the transport.
+	Transport transport.Transport
 
 	Logs  logsys.Factory
 	Files config.Env
@@ -196,6 +200,10 @@ func MissingTransport(c *config.Config) error {
 }
 
 func (n *Node) openTransport() error {
+	if n.env.Transport != nil {
+		n.transport = n.env.Transport
+		return nil
+	}
 	name := string(n.config.Totem.Transport)
 	ref, err := n.registry.Reference(lcr.Key{Name: transportPrefix + name})
 	if err != nil {
