@@ -41,7 +41,7 @@ include libcorosync-go/shim/libs.mk
 export CGO_ENABLED ?= 0
 export SEEDS SEED FIRST LOG
 
-.PHONY: all build check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos netns interop bench lint pkgconfig install demo package clean help
+.PHONY: all build modules compat compat-baseline check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos netns interop bench lint pkgconfig install demo package clean help
 
 all: build
 
@@ -52,14 +52,27 @@ build-go:
 	@mkdir -p $(BUILDDIR)
 	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS) $(LAB))
 
-check: ## in a minute and without root: go vet, the rules of tests/arch, the tests beside the code, 100 simulated clusters
+check: ## in a minute and without root: go vet, the rules of tests/arch, compatibility, the tests beside the code, 100 simulated clusters
 	$(GO) vet ./...
-	$(GO) run ./tests/runtests -short $$($(GO) list ./... | grep -v /tests/) ./tests/arch ./tests/history ./tests/runtests
+	$(GO) run ./tests/runtests -short $$($(GO) list ./... | grep -v /tests/) ./tests/arch ./tests/compat ./tests/history ./tests/runtests
 	SEEDS=$(or $(SEEDS),100) $(GO) test -count=1 -run 'TestSim$$' ./tests/sim
 
-# Tests build programs in namespaces, which have no network: all modules are fetched before.
-test: ## go vet, then every test; names at the end what was skipped and why
+# Tests build programs in namespaces, which have no network: all modules are fetched before, also those of the releases.
+modules:
 	-$(GO) mod download
+	@dir=$$(mktemp -d) && for commit in $(notdir $(wildcard tests/compat/testdata/releases/*)) $(RELEASE); do \
+	  git archive -o $$dir/mod.tar $$commit go.mod go.sum 2>/dev/null && (cd $$dir && tar xf mod.tar && $(GO) mod download); \
+	  done; rm -rf $$dir
+
+compat: modules ## compare Go API, C symbols, flags, keys, JSON, metrics, routes and package names with the releases
+	$(GO) run ./tests/runtests -run '^TestCompatible$$' ./tests/compat
+
+compat-baseline: modules ## record the public interfaces of a new release: RELEASE=commit
+	$(if $(RELEASE),,$(error usage: make compat-baseline RELEASE=commit))
+	commit=$$(git rev-parse --verify --short=7 '$(RELEASE)^{commit}') && \
+	  $(GO) test -count=1 -v -run '^TestBaselines$$' ./tests/compat -record $$commit
+
+test: modules ## go vet, then every test; names at the end what was skipped and why
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
@@ -67,8 +80,7 @@ test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mut
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
 
-test-slow: ## every test, including those that need COROSYNC_LONG_TESTS: measurements, Pacemaker, packages
-	-$(GO) mod download
+test-slow: modules ## every test, including those that need COROSYNC_LONG_TESTS: measurements, Pacemaker, packages
 	COROSYNC_LONG_TESTS=1 $(GO) run ./tests/runtests -serial -timeout 4h
 
 test-vm: ## GFS2, OCFS2, sbd and the watchdog on Debian's kernel under QEMU
@@ -76,8 +88,7 @@ test-vm: ## GFS2, OCFS2, sbd and the watchdog on Debian's kernel under QEMU
 
 # The cluster tests run the daemon as a separate, uninstrumented process, and a simulated cluster has one goroutine.
 # So for tests/ a sample that covers the harnesses' own goroutines is enough.
-race: ## the race detector on the packages that use goroutines (needs gcc)
-	-$(GO) mod download
+race: modules ## the race detector on the packages that use goroutines (needs gcc)
 	CGO_ENABLED=1 $(GO) run ./tests/runtests -race -short -concurrent $$($(GO) list ./... | grep -v /tests/)
 	CGO_ENABLED=1 SEEDS=10 $(GO) run ./tests/runtests -race -run '^TestSim$$|^TestThreeNodes$$/go' ./tests/sim ./tests/netns
 
@@ -162,4 +173,4 @@ clean: ## remove build/ and dist/
 	rm -rf $(BUILDDIR) dist
 
 help: ## this list
-	@sed -n 's/^\([a-z-]*\):[^#]*## \(.*\)/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 14
+	@sed -n 's/^\([a-z-]*\):[^#]*## \(.*\)/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 18
