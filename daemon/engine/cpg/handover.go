@@ -2,6 +2,7 @@ package cpg
 
 import (
 	"fmt"
+	"os"
 
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -117,8 +118,8 @@ func (e *Engine) handMap(s *handover.State, cl *client, handle uint64, size int)
 	fd := -1
 	var err error
 	if s.Saving() {
-		if fd, err = shm.Reopen(cl.maps[handle].mem); err != nil {
-			s.Fail(fmt.Errorf("memory that pid %d shares with cpg: %w", cl.pid, err))
+		if fd, err = cl.maps[handle].descriptor(); err != nil {
+			s.Fail(fmt.Errorf("zero-copy buffer of pid %d (needs CAP_CHECKPOINT_RESTORE): %w", cl.pid, err))
 			return
 		}
 	}
@@ -134,4 +135,16 @@ func (e *Engine) handMap(s *handover.State, cl *client, handle uint64, size int)
 		cl.maps = make(map[uint64]*zeroCopy)
 	}
 	cl.maps[handle] = &zeroCopy{mem: mem}
+}
+
+// descriptor reopens the buffer's file. Clients may have thousands of buffers, so their descriptors are not kept from the start.
+func (z *zeroCopy) descriptor() (int, error) {
+	if z.file == nil {
+		fd, err := shm.Reopen(z.mem)
+		if err != nil {
+			return -1, err
+		}
+		z.file = os.NewFile(uintptr(fd), "zero-copy buffer")
+	}
+	return int(z.file.Fd()), nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -39,6 +40,8 @@ var (
 //	56  data
 type zeroCopy struct {
 	mem []byte
+	// file is opened by the first attempt at a live upgrade, and reused by later ones.
+	file *os.File
 }
 
 // openZeroCopy opens and unlinks a file that a client has made. The daemon may do more than the client, so it does not trust
@@ -99,6 +102,9 @@ func (z *zeroCopy) free() {
 	if z.mem != nil {
 		_ = unix.Munmap(z.mem)
 		z.mem = nil
+	}
+	if z.file != nil {
+		_ = z.file.Close()
 	}
 }
 
