@@ -25,13 +25,16 @@ type extractor struct {
 	untagged map[*types.Var]bool // transferred fields without a wire name
 }
 
-// extract reads the module in root. overlay replaces files.
-func extract(t *testing.T, root string, overlay map[string][]byte) (schema string, untagged []string) {
+// product matches the packages that can have transferred state.
+var product = []string{"./daemon/...", "./libcorosync-go/...", "./lcr/..."}
+
+// extract returns the schema of some packages, and the fields that lack a wire name.
+func extract(t *testing.T, root string, patterns ...string) (schema string, untagged []string) {
 	t.Helper()
 	pkgs, err := packages.Load(&packages.Config{
 		Mode: packages.NeedName | packages.NeedImports | packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesInfo,
-		Dir:  root, Overlay: overlay, Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-buildvcs=false"},
-	}, "./daemon/...", "./libcorosync-go/...", "./lcr/...")
+		Dir:  root, Env: append(os.Environ(), "CGO_ENABLED=0"), BuildFlags: []string{"-buildvcs=false"},
+	}, patterns...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +219,7 @@ func processLocal(t types.Type) bool {
 // constants records the values of an enumeration, because its numbers are what is transferred.
 func (x *extractor) constants(t types.Type) {
 	named, ok := types.Unalias(t).(*types.Named)
-	if !ok || !strings.HasPrefix(named.Obj().Pkg().Path(), module) {
+	if !ok {
 		return
 	}
 	pkg := named.Obj().Pkg()

@@ -55,7 +55,7 @@ func incompatible(from, to string) (changes []string) {
 }
 
 func TestSchema(t *testing.T) {
-	schema, untagged := extract(t, "../..", nil)
+	schema, untagged := extract(t, "../..", product...)
 	for _, field := range untagged {
 		t.Errorf(`%s has no wire name: tag it handover:"name,optional", or handover:"-" if it is not transferred`, field)
 	}
@@ -79,7 +79,7 @@ func TestSchemaOfRelease(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skip: compiles the release, which -short has no time for")
 	}
-	released, _ := extract(t, release.Source(t, release.Latest), nil)
+	released, _ := extract(t, release.Source(t, release.Latest), product...)
 	if changes := incompatible(released, pinnedSchema(t)); changes != nil {
 		t.Errorf("%s is incompatible with release %s:\n%s", schemaFile, release.Latest, strings.Join(changes, ""))
 	}

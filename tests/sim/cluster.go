@@ -39,6 +39,8 @@ type Mutant struct {
 	Send func(p *proc, k transport.Packet) []transport.Packet
 	// Event changes an event on its way to a client.
 	Event func(c *conn, msg []byte) [][]byte
+	// State changes the hand-over state on its way to the next daemon.
+	State func(state []byte) []byte
 }
 
 // changesWorld says that the mutant may have another disk, or sends what no daemon has made.

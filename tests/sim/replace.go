@@ -61,6 +61,9 @@ func (p *proc) replace(tries int) {
 func (p *proc) succeed(saved *handover.State) {
 	h, c := p.h, p.c
 	state := saved.Bytes()
+	if m := c.opt.Mutant; m != nil && m.State != nil {
+		state = m.State(state)
+	}
 	if c.rnd.IntN(2) == 0 {
 		var err error
 		if state, err = otherRelease(state, c.rnd); err != nil {
@@ -108,6 +111,7 @@ func (p *proc) succeed(saved *handover.State) {
 	}
 	if err != nil {
 		c.violate("handover", "%v: %v", h, err)
+		n.loop.Kill() // a refused state must not run
 	}
 	// The old process ends without a word.
 	p.alive = false

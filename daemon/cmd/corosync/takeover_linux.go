@@ -159,8 +159,8 @@ func (p *predecessor) take() error {
 func (s *server) takeOver(from *predecessor, state *handover.State) error {
 	s.node.Hand(state)
 	s.services.Hand(state)
-	if state.Err() != nil {
-		return state.Err()
+	if err := state.Finish(); err != nil {
+		return err
 	}
 	if err := from.take(); err != nil {
 		return err
