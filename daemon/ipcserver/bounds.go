@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"golang.org/x/sys/unix"
+	"github.com/corosync-go/corosync/daemon/internal/fdlimit"
 )
 
 // usage counts the descriptors and mappings of connections. The process has a limited number of both.
@@ -36,11 +36,7 @@ const (
 
 // processLimits is the bound for all clients together.
 func processLimits() usage {
-	u := usage{descriptors: 1<<20 - reservedDescriptors, mappings: defaultMappings}
-	var r unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_NOFILE, &r) == nil && r.Cur <= 1<<20 {
-		u.descriptors = max(1, int(r.Cur)-reservedDescriptors)
-	}
+	u := usage{descriptors: max(1, fdlimit.Total()-fdlimit.ZeroCopy()-reservedDescriptors), mappings: defaultMappings}
 	if b, err := os.ReadFile("/proc/sys/vm/max_map_count"); err == nil {
 		if n, err := strconv.Atoi(string(bytes.TrimSpace(b))); err == nil {
 			u.mappings = n

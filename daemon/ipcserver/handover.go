@@ -226,6 +226,7 @@ func (s *Server) restore1x(st *handover.State, c *conn, fds []int) error {
 	}
 	l.shown = l.show
 	c.link, c.coro = l, l
+	c.usage = coroipcUsage // release 06049e7 kept fewer descriptors
 	return nil
 }
 

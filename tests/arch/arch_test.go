@@ -49,7 +49,7 @@ var layers = []struct {
 	{paths: []string{"daemon/config"}},
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
-	{paths: []string{"daemon/internal/egress"}},
+	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit"}},
 	{paths: []string{"daemon/service"}, among: true},
 	{paths: []string{"daemon/syncengine", "daemon/stats"}},
 	{paths: []string{"daemon/service/servicetest"}}, // a ring of engines for their tests

@@ -2,7 +2,6 @@ package cpg
 
 import (
 	"fmt"
-	"os"
 
 	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -116,17 +115,16 @@ func (e *Engine) adopt(c service.Conn, h *held) *client {
 // handMap passes on memory that the client shares. Its file has no name any more.
 func (e *Engine) handMap(s *handover.State, cl *client, handle uint64, size int) {
 	fd := -1
-	var err error
 	if s.Saving() {
-		if fd, err = cl.maps[handle].descriptor(); err != nil {
-			s.Fail(fmt.Errorf("zero-copy buffer of pid %d (needs CAP_CHECKPOINT_RESTORE): %w", cl.pid, err))
+		if fd = cl.maps[handle].fd; fd < 0 {
+			s.Fail(fmt.Errorf("pid %d has more cpg zero-copy buffers than the limit of open files allows to transfer", cl.pid))
 			return
 		}
 	}
 	if s.File("map", &fd); s.Saving() || s.Err() != nil {
 		return
 	}
-	mem, err := shm.MapFile(fd, size)
+	mem, err := shm.Map(fd, size)
 	if err != nil {
 		s.Fail(err)
 		return
@@ -134,17 +132,5 @@ func (e *Engine) handMap(s *handover.State, cl *client, handle uint64, size int)
 	if cl.maps == nil {
 		cl.maps = make(map[uint64]*zeroCopy)
 	}
-	cl.maps[handle] = &zeroCopy{mem: mem}
-}
-
-// descriptor reopens the buffer's file. Clients may have thousands of buffers, so their descriptors are not kept from the start.
-func (z *zeroCopy) descriptor() (int, error) {
-	if z.file == nil {
-		fd, err := shm.Reopen(z.mem)
-		if err != nil {
-			return -1, err
-		}
-		z.file = os.NewFile(uintptr(fd), "zero-copy buffer")
-	}
-	return int(z.file.Fd()), nil
+	cl.maps[handle] = &zeroCopy{mem: mem, fd: fd}
 }

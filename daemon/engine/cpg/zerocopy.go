@@ -4,13 +4,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/internal/fdlimit"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -40,8 +40,7 @@ var (
 //	56  data
 type zeroCopy struct {
 	mem []byte
-	// file is opened by the first attempt at a live upgrade, and reused by later ones.
-	file *os.File
+	fd  int // of the unlinked file, for a live upgrade; -1 beyond fdlimit.ZeroCopy
 }
 
 // openZeroCopy opens and unlinks a file that a client has made. The daemon may do more than the client, so it does not trust
@@ -76,12 +75,16 @@ func openZeroCopy(path string, uid int) (fd int, err error) {
 
 // mapZeroCopy maps the file of a client. there is how many such maps this client has already, all how many there are in
 // total. The file is removed even if its size or number is refused: nobody else would do it.
-func mapZeroCopy(path string, size uint64, uid, there, all int) (*zeroCopy, error) {
+func mapZeroCopy(path string, size uint64, uid, there, all int) (z *zeroCopy, err error) {
 	fd, err := openZeroCopy(path, uid)
 	if err != nil {
 		return nil, err
 	}
-	defer unix.Close(fd)
+	defer func() {
+		if z == nil || z.fd < 0 {
+			unix.Close(fd)
+		}
+	}()
 	if size < ipcmsg.CPGZCOverhead || size > maxZeroCopyBytes {
 		return nil, fmt.Errorf("%w: %d bytes", errZeroCopySize, size)
 	}
@@ -91,21 +94,22 @@ func mapZeroCopy(path string, size uint64, uid, there, all int) (*zeroCopy, erro
 	if err := unix.Ftruncate(fd, int64(size)); err != nil {
 		return nil, fmt.Errorf("truncate %q: %w", path, err)
 	}
-	mem, err := unix.Mmap(fd, 0, int(size), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	mem, err := shm.Map(fd, int(size))
 	if err != nil {
 		return nil, fmt.Errorf("map %q: %w", path, err)
 	}
-	return &zeroCopy{mem: mem}, nil
+	if all >= fdlimit.ZeroCopy() {
+		return &zeroCopy{mem: mem, fd: -1}, nil
+	}
+	return &zeroCopy{mem: mem, fd: fd}, nil
 }
 
 func (z *zeroCopy) free() {
-	if z.mem != nil {
-		_ = unix.Munmap(z.mem)
-		z.mem = nil
+	if z.fd >= 0 {
+		unix.Close(z.fd)
 	}
-	if z.file != nil {
-		_ = z.file.Close()
-	}
+	shm.Unmap(z.mem)
+	z.mem, z.fd = nil, -1
 }
 
 // access calls fn, and turns the fault of memory that the client has cut off into an error.
