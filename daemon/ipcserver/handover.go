@@ -116,7 +116,7 @@ func (c *conn) save(st *handover.State) {
 	old := c.coro != nil
 	if st.Value("coroipc", &old); old {
 		var h coroipc.Held
-		h, fds, err = c.coro.Hold()
+		h, fds = c.coro.Describe()
 		st.Value("link", &h)
 		if c.coro.dialect != nil {
 			st.Value("dialect", c.coro.dialect)

@@ -27,9 +27,20 @@ type Held struct {
 	Counters   Counters       `handover:"Counters"`
 }
 
-// Hold describes the connection for [Listener.Resume], and returns its descriptors. They remain the connection's, which is
-// unchanged: the caller must not close them.
+// Hold is [ServerConn.Describe] with new descriptors for the buffers. The caller closes all but the first, which is the socket.
 func (c *ServerConn) Hold() (h Held, fds []int, err error) {
+	h, fds = c.Describe()
+	for i := 1; i < len(fds); i++ {
+		if fds[i], err = unix.FcntlInt(uintptr(fds[i]), unix.F_DUPFD_CLOEXEC, 0); err != nil {
+			return h, fds[:i], os.NewSyscallError("dup", err)
+		}
+	}
+	return h, fds, nil
+}
+
+// Describe describes the connection for [Listener.Resume], and returns its descriptors. They remain the connection's, which is
+// unchanged: the caller must not close them.
+func (c *ServerConn) Describe() (h Held, fds []int) {
 	h = Held{
 		Client: c.creds, Service: c.service, Write: c.write, Unnotified: c.unnotified, WantWrite: c.wantWrite, Held: c.held,
 		Drained: c.drained, Counters: c.Counters(),
@@ -37,7 +48,7 @@ func (c *ServerConn) Hold() (h Held, fds []int, err error) {
 	for i, mem := range c.maps {
 		h.Sizes[i] = len(mem)
 	}
-	return h, append([]int{c.fd}, c.files...), nil
+	return h, append([]int{c.fd}, c.files...)
 }
 
 // Detach releases a connection that another process serves. Unlike Close, it does not disconnect the client.

@@ -59,10 +59,8 @@ func (s *clients) Hand(id uint64, st *handover.State) {
 	var fds []int
 	var queue [][]byte
 	if c := s.all[id]; st.Saving() && c != nil {
-		var err error
-		held, fds, err = c.conn.Hold()
+		held, fds = c.conn.Describe()
 		queue = c.queue
-		st.Fail(err)
 	}
 	n := len(fds)
 	st.Value("descriptors", &n)
