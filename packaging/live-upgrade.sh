@@ -27,6 +27,8 @@ policy_forbids_reload() {
 replace() {
 	what="the daemon"
 	[ $# -eq 0 ] || what="service $1"
+	# Without a path the daemon uses that of its own executable, which may not be the packaged one.
+	[ $# -ne 0 ] || set -- /usr/sbin/corosync
 	if policy_forbids_reload; then
 		reason="policy-rc.d forbids reloading corosync"
 	elif reason=$(/usr/sbin/corosync-cfgtool --replace "$@" 2>&1); then

@@ -75,14 +75,15 @@ func TestMaintainerScripts(t *testing.T) {
 		postinst = "corosync.postinst"
 		plugin   = "corosync-plugin.postinst"
 		upgrade  = "configure 1"
+		daemon   = "--replace /usr/sbin/corosync"
 		service  = "--replace openais_ckpt /usr/sbin/corosync-plugin"
 		reason   = "failed: the reason"
 	)
 	for _, c := range []struct{ name, script, args, setup, actions, output string }{
-		{"upgrade", postinst, upgrade, "", "--replace", "without a restart"},
-		{"failure", postinst, upgrade, "failing", "--replace", reason},
-		{"failure without systemd", postinst, upgrade, "sysv; failing", "--replace", reason},
-		{"busy daemon", postinst, upgrade, "failing; cmap_error CS_ERR_TRY_AGAIN", "--replace", reason},
+		{"upgrade", postinst, upgrade, "", daemon, "without a restart"},
+		{"failure", postinst, upgrade, "failing", daemon, reason},
+		{"failure without systemd", postinst, upgrade, "sysv; failing", daemon, reason},
+		{"busy daemon", postinst, upgrade, "failing; cmap_error CS_ERR_TRY_AGAIN", daemon, reason},
 		{"missing tools", postinst, upgrade, "rm usr/sbin/corosync-*", "", "upgrade pending"},
 		{"C daemon", postinst, upgrade, "upstream", "restart corosync.service", "no live upgrade"},
 		{"C daemon without systemd", postinst, upgrade, "sysv; upstream", "corosync restart", "no live upgrade"},
@@ -93,25 +94,25 @@ func TestMaintainerScripts(t *testing.T) {
 		{"chroot", postinst, upgrade, "chrooted", "", ""},
 		{"aborted", postinst, "abort-upgrade 1", "", "", ""},
 		{"policy forbids", postinst, upgrade, "mock policy-rc.d 'exit 101'", "", "policy-rc.d forbids"},
-		{"policy allows", postinst, upgrade, "mock policy-rc.d 'exit 104'", "--replace", "without a restart"},
-		{"downgrade", "corosync.postrm", "upgrade 1:" + releaseVersion, "failing", "--replace", reason},
-		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + releaseVersion, "sysv", "--replace", "warning"},
+		{"policy allows", postinst, upgrade, "mock policy-rc.d 'exit 104'", daemon, "without a restart"},
+		{"downgrade", "corosync.postrm", "upgrade 1:" + releaseVersion, "failing", daemon, reason},
+		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + releaseVersion, "sysv", daemon, "warning"},
 		{"no downgrade", "corosync.postrm", "upgrade 1:3.2.0+go20990101.000000", "", "", ""},
-		{"services", plugin, upgrade, "", "--replace", "plugin: openais_amf openais_ckpt openais_evt\n"},
+		{"services", plugin, upgrade, "", daemon, "plugin: openais_amf openais_ckpt openais_evt\n"},
 		{"services up to date", plugin, upgrade, "ln -sf corosync-plugin proc/8/exe", "", ""},
-		{"services fail", plugin, upgrade, "failing", "--replace", reason},
+		{"services fail", plugin, upgrade, "failing", daemon, reason},
 		{"services unknown", plugin, upgrade, "cmap_error CS_ERR_LIBRARY", "", "CS_ERR_LIBRARY"},
 		{"services in a chroot", plugin, upgrade, "chrooted", "", ""},
 		{"services downgrade", "corosync-plugin.postrm", "upgrade " + releaseVersion, "", service, "openais_amf would disconnect"},
-		{"rpm upgrade", "%posttrans", "", "", "--replace", "without a restart"},
-		{"rpm failure", "%posttrans", "", "failing", "--replace", reason},
+		{"rpm upgrade", "%posttrans", "", "", daemon, "without a restart"},
+		{"rpm failure", "%posttrans", "", "failing", daemon, reason},
 		{"rpm C daemon", "%posttrans", "", "upstream", "", "systemctl restart corosync"},
 		{"rpm stopped", "%posttrans", "", "stopped", "", ""},
 		{"rpm chroot", "%posttrans", "", "chrooted", "", ""},
-		{"rpm downgrade", "%postun", "1", "failing; mock rpm :", "--replace", reason},
+		{"rpm downgrade", "%postun", "1", "failing; mock rpm :", daemon, reason},
 		{"rpm no downgrade", "%postun", "1", "mock rpm 'exit 1'", "", ""},
 		{"rpm services downgrade", "%postun plugin", "1", "mock rpm :", service, "openais_evt would disconnect"},
-		{"rpm services", "%posttrans plugin", "", "", "--replace", "without a restart"},
+		{"rpm services", "%posttrans plugin", "", "", daemon, "without a restart"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			root := t.TempDir()
@@ -129,7 +130,7 @@ func TestMaintainerScripts(t *testing.T) {
 			if !strings.Contains(out, c.output) || c.output == "" && out != "" {
 				t.Errorf("output %q, want %q", out, c.output)
 			}
-			if got := strings.TrimSpace(readFile(t, filepath.Join(root, "actions"))); got != c.actions {
+			if got := strings.TrimSpace(strings.ReplaceAll(readFile(t, filepath.Join(root, "actions")), root, "")); got != c.actions {
 				t.Errorf("actions %q, want %q", got, c.actions)
 			}
 		})
