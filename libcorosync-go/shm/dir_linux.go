@@ -26,7 +26,12 @@ const (
 type Dir struct {
 	path  string
 	fd    int
-	files []int // to be handed over
+	files *createdFile // to be handed over; a slice would make Dir incomparable
+}
+
+type createdFile struct {
+	fd   int
+	next *createdFile
 }
 
 // MakeDir creates a fresh directory for the caller alone. Files are made in it before HandOver gives all of it to the client.
@@ -111,7 +116,7 @@ func (d *Dir) Create(name string, size int) ([]byte, error) {
 		unix.Unlinkat(d.fd, name, 0)
 		return nil, err
 	}
-	d.files = append(d.files, fd)
+	d.files = &createdFile{fd, d.files}
 	return mem, nil
 }
 
@@ -154,8 +159,8 @@ func chown(fd, uid, gid int) error {
 // even if HandOver returns an error. So every access to the memory must be ready for SIGBUS.
 func (d *Dir) HandOver(uid, gid int) error {
 	defer d.closeFiles()
-	for _, fd := range d.files {
-		if err := chown(fd, uid, gid); err != nil {
+	for f := d.files; f != nil; f = f.next {
+		if err := chown(f.fd, uid, gid); err != nil {
 			return os.NewSyscallError("fchown", err)
 		}
 	}
@@ -166,8 +171,8 @@ func (d *Dir) HandOver(uid, gid int) error {
 }
 
 func (d *Dir) closeFiles() {
-	for _, fd := range d.files {
-		unix.Close(fd)
+	for f := d.files; f != nil; f = f.next {
+		unix.Close(f.fd)
 	}
 	d.files = nil
 }
