@@ -3,12 +3,9 @@ package component
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
-	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 )
 
 // Upgrade replaces, live, each service and quorum provider whose executable or plug-in has changed on disk. A service
@@ -43,10 +40,12 @@ func (s *Supervisor) upgrade(c *component, done func(error)) {
 		done(nil)
 		return
 	}
-	started := time.Now().Add(-s.cfg.Loop.Now().Sub(p.since))
 	var changed bool
 	var err error
-	s.cfg.Offload(func() { changed, err = outdated(p.PID, p.Program, started) }, func() {
+	s.cfg.Offload(func() {
+		_, err = os.Stat(p.Program)
+		changed = upgrade.Outdated(p.PID, p.Program)
+	}, func() {
 		switch {
 		case c.current != p || s.over:
 			done(nil)
@@ -58,52 +57,4 @@ func (s *Supervisor) upgrade(c *component, done func(error)) {
 			done(nil)
 		}
 	})
-}
-
-// outdated reports whether program has changed since the process was started. It needs no record of the file, so it
-// also works for processes that an earlier daemon started.
-func outdated(pid int, program string, started time.Time) (bool, error) {
-	if filepath.Ext(program) == plugins {
-		if changed, err := changedSince(program, started); changed || err != nil {
-			return changed, err
-		}
-		program = runner()
-	}
-	if isScript(program) { // the kernel knows only the interpreter
-		return changedSince(program, started)
-	}
-	installed, err := os.Stat(program)
-	if err != nil {
-		return false, err
-	}
-	running, err := os.Stat(fmt.Sprintf("/proc/%d/exe", pid))
-	if err != nil { // the process may have changed its user
-		return changedSince(program, started)
-	}
-	return !os.SameFile(installed, running), nil
-}
-
-func isScript(path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = f.Close() }()
-	var magic [2]byte
-	_, err = io.ReadFull(f, magic[:])
-	return err == nil && string(magic[:]) == "#!"
-}
-
-// changedSince looks at the ctime of a file and of a symbolic link to it. Package managers preserve the mtime.
-func changedSince(path string, t time.Time) (bool, error) {
-	for _, stat := range []func(string, *unix.Stat_t) error{unix.Stat, unix.Lstat} {
-		var st unix.Stat_t
-		if err := stat(path, &st); err != nil {
-			return false, &os.PathError{Op: "stat", Path: path, Err: err}
-		}
-		if time.Unix(st.Ctim.Unix()).After(t) {
-			return true, nil
-		}
-	}
-	return false, nil
 }

@@ -178,17 +178,6 @@ func TestClientReachesRemainingProcess(t *testing.T) {
 	}
 }
 
-func TestOutdatedScript(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "provider")
-	must(t, os.WriteFile(path, []byte("#!/bin/sh\n"), 0o755))
-	must(t, os.Chtimes(path, time.Unix(1, 0), time.Unix(1, 0)))
-	for offset, want := range map[time.Duration]bool{-time.Hour: true, time.Hour: false} {
-		if got, err := outdated(os.Getpid(), path, time.Now().Add(offset)); got != want || err != nil {
-			t.Errorf("started at %v: outdated %v, %v", offset, got, err)
-		}
-	}
-}
-
 func TestPluginIsReplacedOnlyByName(t *testing.T) {
 	p := &process{Program: "/service_ckpt.lcrso", Service: 4, PID: os.Getpid()}
 	if expectedLoss("openais_ckpt", p, true) == nil {
