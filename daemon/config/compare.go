@@ -7,9 +7,12 @@ import (
 
 // Compare is a dry run of Commit. It reports whether the candidate differs from the running
 // configuration, and lists the changed keys that only a restart can apply. The error is the reason
-// why Commit would refuse the candidate.
+// why Commit would refuse the candidate, or an invalid logging value, which Commit accepts as upstream does.
 func (c *Candidate) Compare(live *icmap.Map, old *Config) (changed bool, needRestart []string, err error) {
 	p, err := c.plan(live, old, logsys.Discard())
+	if err == nil {
+		_, _, err = ReadLogging(p.keys)
+	}
 	if err != nil {
 		return false, nil, err
 	}

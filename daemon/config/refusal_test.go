@@ -20,7 +20,6 @@ func TestRefusedReloadChangesNothing(t *testing.T) {
 		"from 10.99.0.2 to 10.99.0.7": strings.Replace(plain, "10.99.0.2", "10.99.0.7", 1),
 		"'nohost'":                    strings.Replace(plain, "10.99.0.2", "nohost", 1),
 		"different knet transport":    withNodes(2, "interface {\nlinknumber: 0\nknet_transport: sctp\n}"),
-		"debug":                       plain + "logging {\ndebug: maybe\n}\n",
 		"'xxxx":                       strings.Replace(plain, "10.99.0.2", strings.Repeat("x", 200), 1),
 		"refused by the transport":    plain,
 	} {
@@ -72,5 +71,16 @@ func TestCompare(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestInvalidLoggingFailsOnlyTheDryRun(t *testing.T) {
+	r := running(t, withNodes(2, ""))
+	conf := withNodes(2, "") + "logging {\ndebug: maybe\n}\n"
+	if _, _, err := Prepare(ParseFile, DefaultPath, node1(conf)).Compare(r.m, r.c); err == nil || !strings.Contains(err.Error(), "debug") {
+		t.Errorf("dry run: %v", err)
+	}
+	if err := r.reload(conf); err != nil {
+		t.Errorf("reload: %v", err)
 	}
 }

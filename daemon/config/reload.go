@@ -168,9 +168,6 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 	if err := errors.Join(next.validateLive(m)...); err != nil {
 		return fail("Configuration is not valid", err)
 	}
-	if _, _, err := ReadLogging(m); err != nil {
-		return fail("Configuration is not valid", err)
-	}
 	next.Totem.ConfigVersion, _ = m.GetUint64("totem.config_version")
 	if s, err := m.GetString("totem.link_mode"); err == nil {
 		switch s {
