@@ -175,7 +175,7 @@ func (h *Host) moved(node uint32, process int) {
 	}
 }
 
-// giveAway commits or aborts the transfer. The state stands still meanwhile.
+// giveAway commits or aborts the transfer. No change is applied to the state until it returns.
 func (h *Host) giveAway(m *move) {
 	var err error
 	h.out.Freeze(func() bool {
