@@ -34,6 +34,23 @@ func TestPendingEdits(t *testing.T) {
 	expect(s, s.run(token), "= 4000\n")
 }
 
+// A node that is down for maintenance must not rejoin because a package is installed or upgraded.
+func TestStoppedNodeStaysStopped(t *testing.T) {
+	long(t)
+	s := runningNode(t)
+	stopCluster(s)
+	const packages = " corosync corosync-plugin corosync-exporter corosync-notifyd"
+	for _, command := range []string{"apt-get install -y", "apt-get install -y --reinstall"} {
+		s.run(command + packages)
+		if state := s.run("systemctl show -P ActiveState corosync"); state != "inactive\n" {
+			t.Fatalf("after %s, corosync is %s", command, state)
+		}
+	}
+	// On a running node, the package starts the notifier. It needs no D-Bus to write to the log.
+	s.run("mkdir -p /etc/sysconfig; echo OPTIONS=-l >/etc/sysconfig/corosync-notifyd; systemctl start corosync")
+	s.run("apt-get install -y --reinstall corosync-notifyd && systemctl is-active corosync-notifyd")
+}
+
 // The README's example of a service, under the unit's sandbox.
 func TestServiceFromHomeDirectory(t *testing.T) {
 	long(t)

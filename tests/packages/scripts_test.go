@@ -74,6 +74,7 @@ func TestMaintainerScripts(t *testing.T) {
 	const (
 		postinst = "corosync.postinst"
 		plugin   = "corosync-plugin.postinst"
+		notifyd  = "corosync-notifyd.postinst"
 		upgrade  = "configure 1"
 		daemon   = "--replace /usr/sbin/corosync"
 		service  = "--replace openais_ckpt /usr/sbin/corosync-plugin"
@@ -104,6 +105,9 @@ func TestMaintainerScripts(t *testing.T) {
 		{"services unknown", plugin, upgrade, "cmap_error CS_ERR_LIBRARY", "", "CS_ERR_LIBRARY"},
 		{"services in a chroot", plugin, upgrade, "chrooted", "", ""},
 		{"services downgrade", "corosync-plugin.postrm", "upgrade " + releaseVersion, "", service, "openais_amf would disconnect"},
+		{"notifyd", notifyd, upgrade, "", "restart corosync-notifyd.service", ""},
+		{"notifyd on a stopped node", notifyd, upgrade, "touch inactive", "", ""},
+		{"notifyd installed on a stopped node", notifyd, "configure", "touch inactive", "", ""},
 		{"rpm upgrade", "%posttrans", "", "", daemon, "without a restart"},
 		{"rpm failure", "%posttrans", "", "failing", daemon, reason},
 		{"rpm C daemon", "%posttrans", "", "upstream", "", "systemctl restart corosync"},
