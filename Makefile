@@ -52,7 +52,7 @@ build-go:
 	@mkdir -p $(BUILDDIR)
 	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS) $(LAB))
 
-check: ## in a minute and without root: go vet, the rules of tests/arch, compatibility, the tests beside the code, 100 simulated clusters
+check: ## the quick tests, without root: go vet, the rules of tests/arch, compatibility, the tests beside the code, 100 simulated clusters
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests -short $$($(GO) list ./... | grep -v /tests/) ./tests/arch ./tests/compat ./tests/history ./tests/runtests
 	SEEDS=$(or $(SEEDS),100) $(GO) test -count=1 -run 'TestSim$$' ./tests/sim
