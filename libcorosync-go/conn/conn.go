@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -81,10 +82,10 @@ type batcher interface{ BatchEvents(on bool) }
 type Conn struct {
 	t Transport
 
-	reqMu sync.Mutex // one request at a time: Send and Receive of t
-	owed  int        // replies to abandoned requests, still to come
-	iov   [8][]byte  // staging, so that variadic arguments stay on the caller's stack
-	trash []byte     // abandoned replies end here
+	reqMu ctxsync.Mutex // one request at a time: Send and Receive of t
+	owed  int           // replies to abandoned requests, still to come
+	iov   [8][]byte     // staging, so that variadic arguments stay on the caller's stack
+	trash []byte        // abandoned replies end here
 	// receipt is the memory for those of Send.
 	receipt []byte
 
@@ -103,12 +104,20 @@ func New(t Transport) *Conn { return &Conn{t: t} }
 // coroipc has. EAGAIN (cserr.TryAgain): the daemon's flow control forbids it or the ring is full, and nothing was sent.
 // EMSGSIZE, ENOTCONN. With a receipt there may be an error that would otherwise stay unknown, as a cserr.Error.
 func (c *Conn) Send(class Bulk, iov ...[]byte) error {
-	c.reqMu.Lock()
+	return c.SendContext(context.Background(), class, iov...)
+}
+
+// SendContext is Send that returns the error of ctx if that ends while it waits for another goroutine's request or for the
+// receipt. In the second case the message may have been sent.
+func (c *Conn) SendContext(ctx context.Context, class Bulk, iov ...[]byte) error {
+	if err := c.reqMu.LockContext(ctx); err != nil {
+		return err
+	}
 	defer c.reqMu.Unlock()
 	if a, ok := c.t.(acknowledger); !ok || !a.Acknowledges() {
 		return c.send(class, iov)
 	}
-	receipt, err := c.converse(context.Background(), class, c.receipt[:0], iov)
+	receipt, err := c.converse(ctx, class, c.receipt[:0], iov)
 	if err != nil {
 		return err
 	}
@@ -137,7 +146,7 @@ func (c *Conn) send(class Bulk, iov [][]byte) error {
 // is allocated. The reply belongs to the caller.
 //
 // Without deadline or cancellation in ctx it waits as long as the daemon lives. If ctx ends first, the error is that of ctx,
-// and the late reply will be discarded.
+// and the late reply will be discarded. That includes the wait for another goroutine's request.
 func (c *Conn) Request(ctx context.Context, dst []byte, iov ...[]byte) ([]byte, error) {
 	return c.request(ctx, Ordinary, dst, iov)
 }
@@ -155,7 +164,9 @@ func (c *Conn) RequestBulk(ctx context.Context, dst []byte, iov ...[]byte) ([]by
 }
 
 func (c *Conn) request(ctx context.Context, class Bulk, dst []byte, iov [][]byte) ([]byte, error) {
-	c.reqMu.Lock()
+	if err := c.reqMu.LockContext(ctx); err != nil {
+		return nil, err
+	}
 	defer c.reqMu.Unlock()
 	if err := ctx.Err(); err != nil {
 		return nil, err
