@@ -215,6 +215,8 @@ func (l *loader) walk(s *section, state string) {
 				g.name = it
 			case "program":
 				g.program = it.value
+			case "durable":
+				g.durable = it
 			}
 		case "nodelist.node":
 			key = fmt.Sprintf("nodelist.node.%d.%s", l.nodes, it.key)
@@ -249,6 +251,7 @@ func (l *loader) walk(s *section, state string) {
 	case "nodelist.node":
 		l.nodes++
 	case "service":
+		l.setDurable(g.name, g.durable)
 		// 3.1 keeps only the last of these sections, and does nothing with it. A name that is no key was no fault there.
 		if g.name == nil {
 			break
@@ -267,6 +270,7 @@ type group struct {
 	link         string
 	subsys, name *item
 	program      string
+	durable      *item
 }
 
 type groupItem struct {

@@ -85,6 +85,7 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 	_ = m.SetUint8(totemFlag, 1)
 	_ = m.SetUint8(flag, 1)
 	m.DeleteMissing(c.m, reloadPrefixes...)
+	reloadDurable(m, c.m, log)
 	_ = p.keys.CopyTo(m) // plan has checked the capacity
 	_ = m.SetInt32(keyReloadStatus, statusOK)
 	_ = m.SetUint8(totemFlag, 0)
