@@ -10,6 +10,9 @@
 //  4. Its exit completes the replacement. If it cannot transfer its clients, it reports X_ABORT and keeps serving, and
 //     the new process is killed.
 //
+// A process that sends X_WATCHDOG is killed and restarted when it stops sending it (watchdog.go). An orderly shutdown
+// waits for such a process to hand over its state before the node leaves the ring (shutdown.go).
+//
 // One of them may decide about the quorum. Questions for it and its answers pass through here, see quorum.go.
 //
 // A program is told its socket and where to say that it is ready, as by systemd (sd_notify). Package

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 	"unicode"
 
 	"golang.org/x/sys/unix"
@@ -38,8 +39,17 @@ type process struct {
 	since   clock.Instant `handover:"since"`
 	watch   []*loop.Watch `handover:"-"`
 
-	failure   string      `handover:"-"` // the last error that it reported
-	killTimer clock.Timer `handover:"-"`
+	// Watchdog is the timeout of the last X_WATCHDOG; 0 if disarmed. HandsOver is set by the first one.
+	Watchdog     time.Duration `handover:"Watchdog,optional"`
+	HandsOver    bool          `handover:"HandsOver,optional"`
+	Unresponsive bool          `handover:"Unresponsive,optional"`
+	// Problem is the last X_STATUS.
+	Problem string `handover:"Problem,optional"`
+
+	failure     string        `handover:"-"` // the last error that it reported
+	silence     runTimer      `handover:"-"` // since the last X_WATCHDOG
+	stopping    runTimer      `handover:"-"` // since SIGTERM
+	stopTimeout time.Duration `handover:"-"`
 }
 
 // amfFile is an environment variable of openais, for one of its services.
@@ -110,7 +120,7 @@ func (s *Supervisor) start(c *component, program string, then func(*process, err
 	p := &process{Program: program, fd: -1, notice: -1, clients: -1}
 	var err error
 	s.busy++
-	s.cfg.Offload(func() { err = p.start(c.Name, c.door) }, func() {
+	s.cfg.Offload(func() { err = p.start(c.Name, c.door, s.cfg.StateDir) }, func() {
 		s.busy--
 		if err == nil {
 			p.since = s.cfg.Loop.Now()
@@ -125,7 +135,7 @@ func (s *Supervisor) start(c *component, program string, then func(*process, err
 	})
 }
 
-func (p *process) start(name string, door int) error {
+func (p *process) start(name string, door int, stateDir string) error {
 	notice, address, err := hear()
 	if err != nil {
 		return err
@@ -153,7 +163,7 @@ func (p *process) start(name string, door int) error {
 		Path: "/proc/self/exe", Args: []string{Launcher, program}, Dir: "/", Stdout: os.Stdout, Stderr: os.Stderr,
 		Env: []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "COROSYNC_COMPONENT=" + name, "COROSYNC_COMPONENT_FILE=" + file,
 			"COROSYNC_COMPONENT_LISTEN=3", "COROSYNC_COMPONENT_CLIENTS=4", "NOTIFY_SOCKET=" + address,
-			amfFile + "=" + os.Getenv(amfFile)},
+			amfFile + "=" + os.Getenv(amfFile), "STATE_DIRECTORY=" + stateDir},
 		ExtraFiles:  []*os.File{f, theirs},
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, PidFD: &p.fd},
 	}
@@ -170,6 +180,8 @@ func (p *process) start(name string, door int) error {
 }
 
 func (p *process) close() {
+	p.silence.stop()
+	p.stopping.stop()
 	for _, w := range p.watch {
 		w.Remove()
 	}
@@ -193,22 +205,28 @@ func (s *Supervisor) follow(c *component, p *process) error {
 		how := p.fate()
 		p.close()
 		s.ended(c, p, how)
+		s.checkDrained()
 	})
 	if err != nil {
 		return err
 	}
 	p.watch = append(p.watch, ends)
+	s.armWatchdog(c, p) // after a live upgrade
 	if c.Name == s.cfg.Provider {
 		return s.converse(c, p)
 	}
 	return nil
 }
 
+// maxNotices bounds the datagrams that are read at once, so that a flood cannot stall the loop. It exceeds the usual
+// capacity of the socket.
+const maxNotices = 1024
+
 // said reads the notices of a process (sd_notify).
 func (s *Supervisor) said(c *component, p *process) {
 	var buf [4096]byte
 	oob := make([]byte, unix.CmsgSpace(unix.SizeofUcred))
-	for {
+	for range maxNotices {
 		n, oobn, _, _, err := unix.Recvmsg(p.notice, buf[:], oob, unix.MSG_DONTWAIT)
 		if err != nil {
 			return
@@ -230,6 +248,21 @@ func (s *Supervisor) said(c *component, p *process) {
 				if p.Ending {
 					s.aborted(c, p, printable(value))
 				}
+			case "X_WATCHDOG":
+				if timeout, ok := milliseconds(value); ok {
+					s.keepAlive(c, p, timeout)
+				}
+			case "X_EXTEND":
+				if by, ok := milliseconds(value); ok {
+					p.extend(by)
+				}
+			case "X_WARNING":
+				s.cfg.Log.Warningf("service %s: %s", c.Name, printable(value))
+			case "X_NOTICE":
+				s.cfg.Log.Noticef("service %s: %s", c.Name, printable(value))
+			case "X_STATUS":
+				p.Problem = printable(value)
+				s.publishProblem(c)
 			case "X_SERVICE_1X":
 				if n, err := strconv.Atoi(value); err == nil && n >= 0 {
 					p.Service = n + 1
@@ -306,19 +339,6 @@ func (p *process) fate() string {
 		return "by signal " + status.Signal().String()
 	}
 	return fmt.Sprintf("with status %d", status.ExitStatus())
-}
-
-// stop asks a process to end, and kills it if it does not.
-func (s *Supervisor) stop(p *process) {
-	if p.Ending || p.fd < 0 {
-		return
-	}
-	p.Ending = true
-	_ = unix.PidfdSendSignal(p.fd, unix.SIGTERM, nil, 0)
-	p.killTimer = s.cfg.Loop.After(endPatience, func() {
-		p.failure = fmt.Sprintf("process %d did not exit within %v and was killed", p.PID, endPatience)
-		p.kill()
-	})
 }
 
 func (p *process) kill() {

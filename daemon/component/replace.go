@@ -48,6 +48,10 @@ func (s *Supervisor) replace(name, program string) error {
 
 // beginReplacement starts program next to the running process. It calls done exactly once.
 func (s *Supervisor) beginReplacement(c *component, program string, automatic bool, done func(error)) {
+	if s.draining {
+		done(fmt.Errorf("%s: %w", c.Name, errShuttingDown))
+		return
+	}
 	if c.leaving || c.replacing != nil || c.current == nil || !c.current.Ready {
 		done(fmt.Errorf("%s is not running steadily", c.Name))
 		return
@@ -86,7 +90,7 @@ func (s *Supervisor) nextStarted(c *component, r *replacement, p *process, err e
 		s.keepOld(c, err)
 	case err != nil:
 	case c.replacing != r || c.leaving:
-		s.stop(p)
+		s.stop(c, p)
 	default:
 		c.next = p
 		s.cfg.Loop.After(readyPatience, func() {
@@ -123,7 +127,7 @@ func (s *Supervisor) switchOver(c *component, p *process) {
 	if len(p.Answer) > 0 { // otherwise the old provider's answer is valid until the next question
 		s.speak(c)
 	}
-	s.stop(r.old)
+	s.stop(c, r.old)
 }
 
 // cancel kills the new process. Its exit completes the replacement.
@@ -140,7 +144,8 @@ func (s *Supervisor) aborted(c *component, p *process, reason string) {
 		return
 	}
 	p.Ending, r.switched = false, false
-	p.killTimer.Stop()
+	p.stopping.stop()
+	s.armWatchdog(c, p)
 	if c.current == p { // the new process has exited already
 		s.keepOld(c, r.err)
 		return

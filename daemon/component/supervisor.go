@@ -61,6 +61,8 @@ type Config struct {
 	// it has ended. See quorum.go.
 	Provider string
 	Heard    func(said []byte)
+	// StateDir is the state directory of the daemon. Services get it as STATE_DIRECTORY.
+	StateDir string
 	// Directory takes the place of the constant. For tests.
 	Directory string
 }
@@ -71,6 +73,10 @@ type Supervisor struct {
 	list []*component // by name
 	busy int          // programs that are being started
 	over bool
+
+	draining   bool   // Drain has been called
+	drained    func() // its callback, while it waits
+	drainTimer runTimer
 
 	question []byte // the last one to the quorum provider
 }
@@ -133,6 +139,10 @@ func (s *Supervisor) command() {
 	}
 	name, program := words[1], words[2]
 	_ = s.cfg.DB.SetString(KeyResult, text) // so that the same result twice is a change
+	if s.draining {
+		s.result(name, errShuttingDown)
+		return
+	}
 	switch words[0] {
 	case "load":
 		err = s.load(name, program)
@@ -168,6 +178,8 @@ func (s *Supervisor) find(name string) *component {
 // load starts a program under a name.
 func (s *Supervisor) load(name, program string) error {
 	switch {
+	case s.draining:
+		return errShuttingDown
 	case !valid(name):
 		return fmt.Errorf("%q is no name for a service: allowed are letters, digits, - and _", name)
 	case s.find(name) != nil:
@@ -242,7 +254,7 @@ func (s *Supervisor) run(c *component) {
 			return
 		}
 		if c.current = p; c.leaving {
-			s.stop(p)
+			s.stop(c, p)
 		}
 		s.publish(c, "starting")
 	})
@@ -250,14 +262,14 @@ func (s *Supervisor) run(c *component) {
 
 // again starts the program after a pause.
 func (s *Supervisor) again(c *component) {
-	if c.leaving || s.over {
+	if !s.mayRestart(c) {
 		s.forget(c)
 		return
 	}
 	c.Restarts++
 	s.publish(c, "crashed")
 	s.cfg.Loop.After(c.pause, func() {
-		if s.find(c.Name) == c && c.current == nil && !s.over {
+		if s.find(c.Name) == c && c.current == nil && s.mayRestart(c) {
 			s.run(c)
 		}
 	})
@@ -271,17 +283,22 @@ func (s *Supervisor) unload(name string) error {
 		return fmt.Errorf("%s is not loaded", name)
 	}
 	s.cfg.Log.Noticef("service %s: ending", name)
+	s.remove(c)
+	return nil
+}
+
+// remove stops the processes of a component, and forgets it when they have exited.
+func (s *Supervisor) remove(c *component) {
 	c.leaving = true
 	if c.next != nil {
-		s.stop(c.next)
+		s.stop(c, c.next)
 	}
 	if c.current != nil {
-		s.stop(c.current)
+		s.stop(c, c.current)
 		s.publish(c, "ending")
 	} else {
 		s.forget(c)
 	}
-	return nil
 }
 
 // forget removes a component without processes.
@@ -316,7 +333,7 @@ func (s *Supervisor) ended(c *component, p *process, how string) {
 	if p == c.current {
 		c.current = nil
 		s.speak(c)
-		if !c.leaving && !s.over {
+		if s.mayRestart(c) {
 			s.cfg.Log.Errorf("service %s: process %d has ended (%s). It is started again.", c.Name, p.PID, how)
 			s.result(c.Name, fmt.Errorf("%s has ended (%s); it is started again", c.Name, how))
 		}
@@ -328,7 +345,7 @@ func (s *Supervisor) ended(c *component, p *process, how string) {
 }
 
 // keys are those of a component.
-var keys = []string{"state", "program", "version", "pid", "restarts"}
+var keys = []string{"state", "program", "version", "pid", "restarts", "problem"}
 
 func (s *Supervisor) publish(c *component, state string) {
 	pid, version := uint32(0), ""
@@ -341,6 +358,7 @@ func (s *Supervisor) publish(c *component, state string) {
 	if err != nil {
 		s.cfg.Log.Errorf("service %s: %v", c.Name, err)
 	}
+	s.publishProblem(c)
 }
 
 // Stop asks all programs to end. It does not wait: they end with the daemon in any case.
@@ -349,7 +367,7 @@ func (s *Supervisor) Stop() {
 	for _, c := range s.list {
 		for _, p := range []*process{c.current, c.next} {
 			if p != nil {
-				s.stop(p)
+				s.stop(c, p)
 			}
 		}
 	}

@@ -22,6 +22,9 @@ func TestMain(m *testing.M) {
 	if os.Args[0] == Launcher {
 		os.Exit(Launch(os.Args))
 	}
+	if strings.HasPrefix(os.Getenv("COROSYNC_COMPONENT"), "relay") {
+		os.Exit(relayService())
+	}
 	if os.Getenv("COROSYNC_COMPONENT") != "" {
 		os.Exit(fakeService())
 	}

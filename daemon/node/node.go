@@ -83,6 +83,8 @@ type Env struct {
 
 	// OnReady, optional, is called when clients are admitted for the first time.
 	OnReady func()
+	// Drain, optional, is the first step of a graceful stop. The node keeps serving until it calls done.
+	Drain func(done func())
 	// Exit ends the process, or the simulated node, with this status. A graceful stop ends there too.
 	Exit func(status int)
 
@@ -364,6 +366,18 @@ func (n *Node) Shutdown(reason string) {
 	}
 	n.exiting = true
 	n.log.Debugf("Stopping: %s", reason)
+	if n.env.Drain == nil {
+		n.leave()
+		return
+	}
+	n.env.Drain(n.leave)
+}
+
+// Stopping reports whether a stop has begun.
+func (n *Node) Stopping() bool { return n.exiting }
+
+// leave unloads the services and leaves the ring.
+func (n *Node) leave() {
 	n.router.Shutdown(func() {
 		n.driver.Leave()
 		n.Close()

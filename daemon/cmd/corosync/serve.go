@@ -156,11 +156,18 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 			s.notify(sd.SdNotifyReady)
 			s.services.Start()
 		},
-		Replace: s.replace,
-		Pass:    func(service int, hello []byte, fd int) bool { return s.services.Pass(service, hello, fd) },
+		Replace: func(path string) {
+			if s.node.Stopping() {
+				s.replaced("failed: the daemon is shutting down")
+				return
+			}
+			s.replace(path)
+		},
+		Pass: func(service int, hello []byte, fd int) bool { return s.services.Pass(service, hello, fd) },
 
 		Provider:    func(name string) (string, error) { return component.Provider(db, name) },
 		AskProvider: func(question []byte) { s.services.Ask(question) },
+		Drain:       func(done func()) { s.services.Drain(done) },
 		Exit:        s.exit,
 	})
 	if err != nil {
@@ -174,7 +181,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	}
 	if s.services, err = component.New(component.Config{
 		Loop: lp, DB: db, Log: sys.Logger("SERV"), Offload: s.offload,
-		Provider: cfg.Quorum.Outside(), Heard: s.node.ProviderSaid,
+		Provider: cfg.Quorum.Outside(), Heard: s.node.ProviderSaid, StateDir: cfg.System.StateDir,
 	}); err != nil {
 		return fail(exitFatal, err)
 	}

@@ -1,0 +1,106 @@
+package component
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// maxStopTimeout bounds the time from SIGTERM to SIGKILL, however often a process sends X_EXTEND. TimeoutStopSec
+	// of the systemd unit must exceed it.
+	maxStopTimeout = 70 * time.Second
+	// killGrace is how long Drain waits beyond that. A process in uninterruptible sleep survives SIGKILL.
+	killGrace = 2 * time.Second
+)
+
+var errShuttingDown = errors.New("the daemon is shutting down")
+
+// stop sends SIGTERM to a process, and SIGKILL when its stop timeout expires.
+func (s *Supervisor) stop(c *component, p *process) {
+	if p.Ending || p.fd < 0 {
+		return
+	}
+	p.Ending, p.stopTimeout = true, endPatience
+	p.silence.stop()
+	_ = unix.PidfdSendSignal(p.fd, unix.SIGTERM, nil, 0) // fails only if it has exited
+	p.stopping.start(s.cfg.Loop, 0, maxTick, func() {
+		s.said(c, p) // X_EXTEND or X_ABORT may still be in the socket
+		if p.Ending && p.stopping.elapsed >= p.stopTimeout {
+			p.stopping.stop()
+			p.failure = fmt.Sprintf("process %d did not exit within %v and was killed", p.PID, p.stopTimeout)
+			s.cfg.Log.Errorf("service %s: %s", c.Name, p.failure)
+			p.kill()
+		}
+	})
+}
+
+// extend handles X_EXTEND. It has no effect before SIGTERM, because stop resets the timeout.
+func (p *process) extend(by time.Duration) {
+	now := p.stopping.elapsed + maxTick // rounded up
+	p.stopTimeout = min(max(p.stopTimeout, now+by), maxStopTimeout)
+}
+
+// Drain is the first step of an orderly shutdown. It stops the services that hand over their state on SIGTERM, and
+// calls done when they have exited. They need the ring and the quorum for that, so the quorum provider keeps running.
+// Without such a service, done is called before Drain returns.
+//
+// From now on commands are refused, and only the quorum provider is restarted.
+func (s *Supervisor) Drain(done func()) {
+	s.draining = true
+	if !slices.ContainsFunc(s.list, s.handsOver) {
+		done()
+		return
+	}
+	s.drained = done
+	s.drainTimer.start(s.cfg.Loop, 0, maxTick, func() {
+		if s.drainTimer.elapsed >= maxStopTimeout+killGrace {
+			s.cfg.Log.Errorf("Not all services have exited; shutting down without them")
+			s.finishDrain()
+		}
+	})
+	for _, c := range s.list {
+		s.drain(c)
+	}
+}
+
+// handsOver reports whether a shutdown waits for c.
+func (s *Supervisor) handsOver(c *component) bool {
+	processes := []*process{c.current, c.next}
+	if c.replacing != nil {
+		processes = append(processes, c.replacing.old)
+	}
+	return c.Name != s.cfg.Provider && slices.ContainsFunc(processes, func(p *process) bool { return p != nil && p.HandsOver })
+}
+
+// drain stops c if a shutdown is in progress and has to wait for it.
+func (s *Supervisor) drain(c *component) {
+	if s.drained == nil || c.leaving || !s.handsOver(c) {
+		return
+	}
+	s.cfg.Log.Noticef("service %s: stopping before the node leaves the cluster", c.Name)
+	s.remove(c)
+}
+
+// checkDrained is called after a process has exited.
+func (s *Supervisor) checkDrained() {
+	if !slices.ContainsFunc(s.list, s.handsOver) {
+		s.finishDrain()
+	}
+}
+
+func (s *Supervisor) finishDrain() {
+	s.drainTimer.stop()
+	if done := s.drained; done != nil && !s.over {
+		s.drained = nil
+		done()
+	}
+}
+
+// mayRestart reports whether a crashed service is started again.
+func (s *Supervisor) mayRestart(c *component) bool {
+	return !c.leaving && !s.over && (!s.draining || c.Name == s.cfg.Provider)
+}
