@@ -1,0 +1,102 @@
+package model
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// verify searches the state space of the model with the given macros, and returns the verifier's report.
+func verify(t *testing.T, macros, optimization string) string {
+	t.Helper()
+	for _, program := range []string{"spin", "gcc"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("skip: %s is not installed", program)
+		}
+	}
+	dir := t.TempDir()
+	model, err := os.ReadFile("primary.pml")
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "primary.pml"), model, 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var output []byte
+	for _, command := range []string{
+		"spin -D" + strings.ReplaceAll(macros, " ", " -D") + " -a primary.pml",
+		"gcc " + optimization + " -w -DSAFETY -DNOREDUCE -DMEMLIM=2048 -o pan pan.c",
+		"./pan -n -w22",
+	} {
+		args := strings.Fields(command)
+		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
+		cmd.Dir = dir
+		if output, err = cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", command, err, output)
+		}
+	}
+	return string(output)
+}
+
+var (
+	incomplete   = regexp.MustCompile(`Search not completed|too small|out of memory|MEMLIM bound`)
+	storedStates = regexp.MustCompile(`\S+ states, stored`)
+)
+
+func checkRule(t *testing.T, optimization string, bounds ...string) {
+	for _, macros := range bounds {
+		t.Run(macros, func(t *testing.T) {
+			report := verify(t, macros, optimization)
+			if !strings.Contains(report, "errors: 0\n") || incomplete.MatchString(report) {
+				t.Fatalf("the head of primary.pml shows how to print a counterexample\n%s", report)
+			}
+			t.Log(storedStates.FindString(report))
+		})
+	}
+}
+
+func TestRule(t *testing.T) {
+	checkRule(t, "-O1",
+		"NODES=3 SESSIONS=2",
+		"NODES=3 SESSIONS=2 DURABLE=7",
+		"NODES=3 SERVERS=2 SESSIONS=2",
+		"NODES=4 SESSIONS=1",
+	)
+}
+
+func TestRuleWithLargerBounds(t *testing.T) {
+	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
+		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
+	}
+	checkRule(t, "-O2",
+		"NODES=3 SESSIONS=2 DURABLE=1",
+		"NODES=3 SERVERS=2 SESSIONS=3",
+		"NODES=3 SERVERS=2 SESSIONS=3 DURABLE=3",
+		"NODES=5 SESSIONS=1",
+		"NODES=5 SESSIONS=1 DURABLE=31",
+		"NODES=4 SESSIONS=2",
+		"NODES=3 SESSIONS=3",
+	)
+}
+
+// Each part of the rule is necessary, and the properties are strong enough to show that.
+func TestMutantsFail(t *testing.T) {
+	for _, mutant := range []struct{ macros, property string }{
+		{"MUTANT_LATEST_RING_WINS", "keepsAcknowledgedWrite"},
+		{"MUTANT_NO_ATTEMPTS", "singlePrimary"},
+		{"MUTANT_NO_HISTORY_CHECK", "keepsAcknowledgedWrite"},
+		{"MUTANT_EPOCH_ON_ACCEPT", "keepsAcknowledgedWrite"},
+		{"MUTANT_TIE_WITHOUT_SUCCESSION SERVERS=2", "singlePrimary"},
+		{"MUTANT_TIE_AFTER_RESTART SERVERS=2", "singlePrimary"},
+	} {
+		t.Run(mutant.macros, func(t *testing.T) {
+			report := verify(t, mutant.macros+" PROPERTY="+mutant.property, "-O0")
+			if !strings.Contains(report, "assertion violated "+mutant.property) {
+				t.Errorf("%s is not violated:\n%s", mutant.property, report)
+			}
+		})
+	}
+}
