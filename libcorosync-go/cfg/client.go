@@ -52,6 +52,9 @@ type Options struct {
 //
 // Methods may be called from any goroutine, also from the callback.
 type Client struct {
+	tracking call.Sequence // guards tracked
+	tracked  bool
+
 	conn     *conn.Conn
 	shutdown func(ShutdownFlags)
 }
@@ -175,12 +178,28 @@ func (c *Client) ReopenLogFiles(ctx context.Context) error {
 // TrackStart has the daemon call Shutdown of [Options], through Run or Dispatch,
 // before it stops. The flags have no effect. Repeating it is harmless.
 func (c *Client) TrackStart(ctx context.Context, flags uint8) error {
-	return c.status(ctx, ipcmsg.CfgTrackStartRequest{TrackFlags: flags}.Append(nil), nil, "have a say in shutdowns")
+	var before bool
+	err := c.tracking.Acquire(ctx, func(ctx context.Context) error {
+		err := call.Status(ctx, c.conn, ipcmsg.CfgTrackStartRequest{TrackFlags: flags}.Append(nil))
+		before, c.tracked = c.tracked, c.tracked || err == nil
+		return err
+	}, func(ctx context.Context) error {
+		if before {
+			return nil
+		}
+		return c.stopTracking(ctx)
+	})
+	return call.Failed(err, nil, "cfg: have a say in shutdowns")
 }
 
-// TrackStop ends that.
+// TrackStop ends that, even if ctx has ended.
 func (c *Client) TrackStop(ctx context.Context) error {
-	return c.status(ctx, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqTrackStop), nil, "have no say in shutdowns")
+	return call.Failed(c.tracking.Release(ctx, c.stopTracking), nil, "cfg: have no say in shutdowns")
+}
+
+func (c *Client) stopTracking(ctx context.Context) error {
+	c.tracked = false
+	return call.Status(ctx, c.conn, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqTrackStop))
 }
 
 // Run calls back for events until ctx ends, whose error it then returns, or until

@@ -117,7 +117,7 @@ func (c *Client) Create(ctx context.Context, name string, a Attributes) (*Checkp
 }
 
 func (c *Client) open(ctx context.Context, name string, r *ais.Request) (*Checkpoint, error) {
-	a, err := c.c.Do(ctx, r.Name(16, name))
+	a, err := c.c.Acquire(ctx, r.Name(16, name), func(a ais.Answer) *ais.Request { return closing(name, a.Uint32(24)) })
 	if err != nil {
 		return nil, call.Failed(err, reasons, "ckpt: open %q", name)
 	}
@@ -130,10 +130,13 @@ func (c *Client) Unlink(ctx context.Context, name string) error {
 	return call.Failed(err, reasons, "ckpt: unlink %q", name)
 }
 
-// Close closes the checkpoint. Its retention begins if nobody else has it open.
+// Close closes the checkpoint, even if ctx has ended. Its retention begins if nobody else has it open.
 func (c *Checkpoint) Close(ctx context.Context) error {
-	_, err := c.c.c.Do(ctx, ais.New(reqClose, 288).Name(16, c.name).Uint32(280, c.id))
-	return call.Failed(err, reasons, "ckpt: close %q", c.name)
+	return call.Failed(c.c.c.Release(ctx, closing(c.name, c.id)), reasons, "ckpt: close %q", c.name)
+}
+
+func closing(name string, id uint32) *ais.Request {
+	return ais.New(reqClose, 288).Name(16, name).Uint32(280, id)
 }
 
 // Retain changes the retention. [cserr.BadOperation]: the checkpoint has been unlinked.
@@ -263,14 +266,18 @@ type Section struct {
 func (c *Checkpoint) Sections(ctx context.Context) iter.Seq2[Section, error] {
 	const all = 5
 	return func(yield func(Section, error) bool) {
-		a, err := c.c.c.Do(ctx, ais.New(reqIterate, 304).Name(16, c.name).Uint32(280, c.id).Uint32(288, all))
+		end := func(a ais.Answer) *ais.Request { return ais.New(reqIterateEnd, 24).Uint64(16, a.Uint64(24)) }
+		a, err := c.c.c.Acquire(ctx, ais.New(reqIterate, 304).Name(16, c.name).Uint32(280, c.id).Uint32(288, all), end)
 		if err != nil {
 			yield(Section{}, call.Failed(err, reasons, "ckpt: list %q", c.name))
 			return
 		}
 		handle := a.Uint64(24)
 		defer func() {
-			_, _ = c.c.c.Do(context.WithoutCancel(ctx), ais.New(reqIterateEnd, 24).Uint64(16, handle))
+			// The loop must end without quorum too, so it does not wait for the release.
+			expired, cancel := context.WithCancel(ctx)
+			cancel()
+			_ = c.c.c.Release(expired, end(a))
 		}()
 		for {
 			a, err := c.c.c.Do(ctx, ais.New(reqNext, 24).Uint64(16, handle))

@@ -22,7 +22,11 @@
 //   - All nodes make all writes in one order. A read sees all writes whose calls have returned, on any node.
 //   - A write is on all nodes when its call returns. If this node is cut off after that, the others have the write.
 //   - Writes need quorum. Without it they fail with [cserr.TryAgain], and nothing was written.
-//   - Data live as long as one node that has them. They are not on disk.
+//   - Data live as long as one node that has them. They are on disk only if the service is configured as durable.
+//   - Every call returns within about 250 ms after its context has ended, also without quorum or when the service hangs. A cancelled
+//     write may or may not take effect. A cancelled Open or Create leaves the checkpoint closed.
+//   - [Checkpoint.Close] works with a context that has ended, and continues in the background until there is quorum or the Client
+//     is closed.
 //
 // The service has to run on this node. "corosync-cfgtool --load openais_ckpt" starts it, corosync_saf(7) tells more.
 //

@@ -17,8 +17,9 @@ var ErrNotRunning = conn.ErrNotRunning
 
 // Numbers of the requests and events.
 const (
-	reqTrack = 0
-	reqNode  = 2
+	reqTrack     = 0
+	reqTrackStop = 1
+	reqNode      = 2
 
 	eventView = 0
 )
@@ -53,7 +54,8 @@ type View struct {
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.
 type Client struct {
-	c *ais.Client
+	c        *ais.Client
+	tracking call.Sequence
 
 	mu      sync.Mutex
 	changed func(View) // guarded by mu
@@ -88,13 +90,33 @@ func (c *Client) Node(ctx context.Context, id uint32) (Node, error) {
 }
 
 // Track has f called with the present view and with each later one. [Client.Run] calls it. A second call puts another function in the
-// place of the first.
+// place of the first. After an error the previous function stays.
+//
+// A node that is cut off misses views. Once it is back, f gets one view with the net change, and this node is among those that have Left.
 func (c *Client) Track(ctx context.Context, f func(View)) error {
-	c.mu.Lock()
-	c.changed = f
-	c.mu.Unlock()
-	_, err := c.c.Do(ctx, ais.New(reqTrack, 32).Uint32(16, current|changes).Uint32(24, 1)) // 1: as an event
+	var previous func(View)
+	err := c.tracking.Acquire(ctx, func(ctx context.Context) error {
+		previous = c.setCallback(f)                                                            // the first view may overtake the response
+		_, err := c.c.Do(ctx, ais.New(reqTrack, 32).Uint32(16, current|changes).Uint32(24, 1)) // 1: as an event
+		if err != nil {
+			c.setCallback(previous)
+		}
+		return err
+	}, func(ctx context.Context) error {
+		if c.setCallback(previous); previous != nil {
+			return nil
+		}
+		_, err := c.c.Do(ctx, ais.New(reqTrackStop, 24))
+		return err
+	})
 	return call.Failed(err, reasons, "clm: ask for changes of the membership")
+}
+
+func (c *Client) setCallback(f func(View)) (previous func(View)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	previous, c.changed = c.changed, f
+	return previous
 }
 
 // Run calls back until ctx ends, whose error it then returns, or until Close, when it returns nil. [ErrNotRunning]: the service has

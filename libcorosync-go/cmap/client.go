@@ -198,15 +198,26 @@ func (c *Client) Iterate(ctx context.Context, prefix string) (*Iterator, error) 
 	if err := checkKey(prefix); err != nil {
 		return nil, call.Failed(err, reasons, "cmap: list %q", prefix)
 	}
-	request := ipcmsg.CmapKeyRequest{ID: ipcmsg.CmapReqIterInit, Key: []byte(prefix)}.Append(nil)
-	r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseCmapHandleResponse)
-	if err == nil {
-		err = r.Error.Err()
-	}
+	handle, err := c.acquire(ctx, ipcmsg.CmapKeyRequest{ID: ipcmsg.CmapReqIterInit, Key: []byte(prefix)}.Append(nil), ipcmsg.CmapReqIterFinalize)
 	if err != nil {
 		return nil, call.Failed(err, reasons, "cmap: list %q", prefix)
 	}
-	return &Iterator{c: c, handle: r.Handle}, nil
+	return &Iterator{c: c, handle: handle}, nil
+}
+
+// acquire requests a handle. If that arrives after ctx has ended, a request with the ID release frees it.
+func (c *Client) acquire(ctx context.Context, request []byte, release int32) (uint64, error) {
+	return call.Acquire(ctx, func(ctx context.Context) (uint64, error) {
+		r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseCmapHandleResponse)
+		if err == nil {
+			err = r.Error.Err()
+		}
+		return r.Handle, err
+	}, func(ctx context.Context, handle uint64) error { return c.release(ctx, release, handle) })
+}
+
+func (c *Client) release(ctx context.Context, id int32, handle uint64) error {
+	return call.Release(ctx, call.Sender(c.conn, ipcmsg.CmapHandleRequest{ID: id, Handle: handle}.Append(nil)))
 }
 
 // Next returns the next key; [cserr.NoSections] at the end.
@@ -222,9 +233,9 @@ func (it *Iterator) Next(ctx context.Context) (Entry, error) {
 	return Entry{Key: string(r.Key), Type: Type(r.Type), Len: r.ValueLen}, nil
 }
 
-// Close frees the iteration in the daemon.
+// Close frees the iteration in the daemon, even if ctx has ended.
 func (it *Iterator) Close(ctx context.Context) error {
-	err := call.Status(ctx, it.c.conn, ipcmsg.CmapHandleRequest{ID: ipcmsg.CmapReqIterFinalize, Handle: it.handle}.Append(nil))
+	err := it.c.release(ctx, ipcmsg.CmapReqIterFinalize, it.handle)
 	return call.Failed(err, nil, "cmap: close a list of keys")
 }
 
@@ -240,7 +251,7 @@ func (c *Client) All(ctx context.Context, prefix string) iter.Seq2[Entry, error]
 			yield(Entry{}, err)
 			return
 		}
-		defer it.Close(context.WithoutCancel(ctx))
+		defer it.Close(ctx)
 		for {
 			e, err := it.Next(ctx)
 			if errors.Is(err, cserr.NoSections) {
@@ -299,16 +310,13 @@ func (c *Client) Track(ctx context.Context, key string, mask Event, notify func(
 	c.mu.Unlock()
 
 	request := ipcmsg.CmapTrackAddRequest{Key: []byte(key), TrackType: int32(mask), Instance: t.instance}.Append(nil)
-	r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseCmapHandleResponse)
-	if err == nil {
-		err = r.Error.Err()
-	}
+	handle, err := c.acquire(ctx, request, ipcmsg.CmapReqTrackDelete)
 	if err != nil {
 		c.forget(t)
 		return nil, call.Failed(err, call.Reasons{cserr.InvalidParam: "unknown event in the mask"}, "cmap: watch %q", key)
 	}
 	c.mu.Lock()
-	t.handle = r.Handle
+	t.handle = handle
 	c.mu.Unlock()
 	return t, nil
 }
@@ -319,21 +327,13 @@ func (c *Client) forget(t *Track) {
 	delete(c.tracks, t.instance)
 }
 
-// Delete ends the watch; events under way are dropped.
+// Delete ends the watch, even if ctx has ended; events under way are dropped.
 func (t *Track) Delete(ctx context.Context) error {
 	t.c.mu.Lock()
 	handle := t.handle
 	t.c.mu.Unlock()
-	request := ipcmsg.CmapHandleRequest{ID: ipcmsg.CmapReqTrackDelete, Handle: handle}.Append(nil)
-	r, err := call.Do(ctx, t.c.conn, request, ipcmsg.ParseCmapHandleResponse)
-	if err == nil {
-		err = r.Error.Err()
-	}
-	if err != nil {
-		return call.Failed(err, nil, "cmap: end a watch")
-	}
 	t.c.forget(t)
-	return nil
+	return call.Failed(t.c.release(ctx, ipcmsg.CmapReqTrackDelete, handle), nil, "cmap: end a watch")
 }
 
 // Run calls back for events until ctx ends, whose error it then returns, or until

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -89,6 +89,8 @@ type Options struct {
 //
 // Methods may be called from any goroutine, also from a callback.
 type Client struct {
+	membership call.Sequence // Join and Leave
+
 	conn  *conn.Conn
 	calls Callbacks
 	flags uint32
@@ -99,7 +101,7 @@ type Client struct {
 	tells bool   // the daemon tells what is safe; owned by the dispatcher, like place
 	place uint64 // of the last message
 
-	mu    sync.Mutex // one multicast at a time; guards the next two
+	mu    ctxsync.Mutex // one multicast at a time; guards the next two
 	head  [ipcmsg.CPGPartialMcastRequestSize]byte
 	parts [8][]byte
 
@@ -164,30 +166,43 @@ func (c *Client) whileBusy(ctx context.Context, request []byte) error {
 // ([cserr.NameTooLong]). It returns when the daemon has told the cluster; the
 // Confchg that lists this member follows. [cserr.Exist]: already joined here, or
 // by another connection under the same pid; [cserr.TryAgain]: a leave is under
-// way, or the membership is changing.
+// way, or the membership is changing. A join that completes after ctx has ended
+// is undone.
 func (c *Client) Join(ctx context.Context, group []byte) error {
 	var err error = cserr.NameTooLong
 	if len(group) <= NameMax {
-		err = c.whileBusy(ctx, ipcmsg.CPGJoinRequest{Group: group, PID: c.pid, Flags: c.flags}.Append(nil))
+		request := ipcmsg.CPGJoinRequest{Group: group, PID: c.pid, Flags: c.flags}.Append(nil)
+		err = c.membership.Acquire(ctx, func(ctx context.Context) error {
+			err := c.whileBusy(ctx, request)
+			if err == nil {
+				c.joined.Store(true)
+			}
+			return err
+		}, c.leaving(group))
 	}
-	if err != nil {
-		return call.Failed(err, reasons, "cpg: join %q", group)
-	}
-	c.joined.Store(true)
-	return nil
+	return call.Failed(err, reasons, "cpg: join %q", group)
 }
 
-// Leave leaves the group. [cserr.NotExist]: not joined.
+// Leave leaves the group, even if ctx has ended. It waits while the membership is
+// changing. [cserr.NotExist]: not joined.
 func (c *Client) Leave(ctx context.Context, group []byte) error {
 	var err error = cserr.NameTooLong
 	if len(group) <= NameMax {
-		err = c.whileBusy(ctx, ipcmsg.CPGLeaveRequest{Group: group, PID: c.pid}.Append(nil))
+		err = c.membership.Release(ctx, c.leaving(group))
 	}
-	if err != nil {
-		return call.Failed(err, reasons, "cpg: leave %q", group)
+	return call.Failed(err, reasons, "cpg: leave %q", group)
+}
+
+// leaving returns the function that leaves a group. It does not refer to group.
+func (c *Client) leaving(group []byte) func(context.Context) error {
+	request := ipcmsg.CPGLeaveRequest{Group: group, PID: c.pid}.Append(nil)
+	return func(ctx context.Context) error {
+		err := c.whileBusy(ctx, request)
+		if err == nil {
+			c.joined.Store(false)
+		}
+		return err
 	}
-	c.joined.Store(false)
-	return nil
 }
 
 // Send sends a message, given in parts, to the group that was joined. Every
@@ -229,14 +244,16 @@ func (c *Client) mcast(ctx context.Context, g Guarantee, payload [][]byte) error
 	for _, p := range payload {
 		total += len(p)
 	}
-	c.mu.Lock()
+	if err := c.mu.LockContext(ctx); err != nil {
+		return err
+	}
 	defer c.mu.Unlock()
 	if total > MaxAtomic {
 		return c.mcastPieces(ctx, g, total, payload)
 	}
 	head := ipcmsg.AppendCPGMcastHead(c.head[:0], uint32(g), total)
 	iov := append(append(c.parts[:0], head), payload...)
-	err := c.conn.Send(conn.Multicast, iov...)
+	err := c.conn.SendContext(ctx, conn.Multicast, iov...)
 	clear(iov)
 	return err
 }
@@ -364,7 +381,12 @@ func (c *Client) Fd() int { return c.conn.Fd() }
 // see a member that did not leave as ReasonProcDown. An error of the first step
 // does not prevent the second.
 func (c *Client) Close(ctx context.Context) error {
-	err := call.Status(ctx, c.conn, ipcmsg.AppendRequest(nil, ipcmsg.CPGReqFinalize))
+	grace, cancel := call.WithGrace(ctx)
+	defer cancel()
+	err := call.Status(grace, c.conn, ipcmsg.AppendRequest(nil, ipcmsg.CPGReqFinalize))
+	if err != nil && grace.Err() != nil {
+		err = ctx.Err()
+	}
 	if closeErr := c.conn.Close(); closeErr != nil {
 		err = closeErr
 	}

@@ -42,14 +42,14 @@ func (c *Client) Iterate(ctx context.Context, t IterType, group []byte) (*Iterat
 		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "a name is for OneGroup only"}, "cpg: list groups")
 	}
 	request := ipcmsg.CPGIterInitRequest{Group: group, Type: uint32(t)}.Append(nil)
-	r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseCPGIterInitResponse)
-	if err == nil {
-		err = r.Error.Err()
-	}
-	if err != nil {
-		return nil, call.Failed(err, nil, "cpg: list groups")
-	}
-	return &Iterator{c: c, handle: r.Handle}, nil
+	it, err := call.Acquire(ctx, func(ctx context.Context) (*Iterator, error) {
+		r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseCPGIterInitResponse)
+		if err == nil {
+			err = r.Error.Err()
+		}
+		return &Iterator{c: c, handle: r.Handle}, err
+	}, func(ctx context.Context, it *Iterator) error { return it.Close(ctx) })
+	return it, call.Failed(err, nil, "cpg: list groups")
 }
 
 // Next returns the next step; [cserr.NoSections] at the end.
@@ -65,9 +65,9 @@ func (it *Iterator) Next(ctx context.Context) (Description, error) {
 	return Description{Group: string(r.Group), NodeID: r.NodeID, PID: r.PID}, nil
 }
 
-// Close frees the snapshot in the daemon.
+// Close frees the snapshot in the daemon, even if ctx has ended.
 func (it *Iterator) Close(ctx context.Context) error {
-	err := call.Status(ctx, it.c.conn, ipcmsg.CPGHandleRequest{ID: ipcmsg.CPGReqIterationFinalize, Handle: it.handle}.Append(nil))
+	err := call.Release(ctx, call.Sender(it.c.conn, ipcmsg.CPGHandleRequest{ID: ipcmsg.CPGReqIterationFinalize, Handle: it.handle}.Append(nil)))
 	return call.Failed(err, nil, "cpg: close a list of groups")
 }
 
@@ -84,7 +84,7 @@ func (c *Client) Walk(ctx context.Context, t IterType, group []byte) iter.Seq2[D
 			yield(Description{}, err)
 			return
 		}
-		defer it.Close(context.WithoutCancel(ctx))
+		defer it.Close(ctx)
 		for {
 			d, err := it.Next(ctx)
 			if errors.Is(err, cserr.NoSections) {

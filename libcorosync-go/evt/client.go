@@ -41,6 +41,7 @@ type Client struct {
 	mu          sync.Mutex // guards the next ones
 	last        uint64
 	subscribers map[uint64]func(Event)
+	fetching    chan fetched // the fetch whose event has not been delivered, or nil
 }
 
 // Dial connects to the service. [ErrNotRunning]: there is no daemon; [cserr.NotSupported]: the service does not run;
@@ -66,7 +67,8 @@ type Channel struct {
 // Open opens a channel. It is created if there is none.
 func (c *Client) Open(ctx context.Context, name string) (*Channel, error) {
 	const publisher, subscriber, create = 1, 2, 4
-	a, err := c.c.Do(ctx, ais.New(reqOpen, 312).Uint32(16, publisher|subscriber|create).Name(24, name))
+	a, err := c.c.Acquire(ctx, ais.New(reqOpen, 312).Uint32(16, publisher|subscriber|create).Name(24, name),
+		func(a ais.Answer) *ais.Request { return closing(a.Uint32(24)) })
 	if err != nil {
 		return nil, call.Failed(err, reasons, "evt: open %q", name)
 	}
@@ -79,11 +81,12 @@ func (c *Client) Unlink(ctx context.Context, name string) error {
 	return call.Failed(err, reasons, "evt: unlink %q", name)
 }
 
-// Close closes the channel, with its subscriptions.
+// Close closes the channel, with its subscriptions, even if ctx has ended.
 func (h *Channel) Close(ctx context.Context) error {
-	_, err := h.c.c.Do(ctx, ais.New(reqClose, 24).Uint32(16, h.handle))
-	return call.Failed(err, reasons, "evt: close %q", h.name)
+	return call.Failed(h.c.c.Release(ctx, closing(h.handle)), reasons, "evt: close %q", h.name)
 }
+
+func closing(handle uint32) *ais.Request { return ais.New(reqClose, 24).Uint32(16, handle) }
 
 // Publish publishes an event. It returns the number of the event. [cserr.TooBig]: the data are too long.
 func (h *Channel) Publish(ctx context.Context, e Event) (id uint64, err error) {
@@ -104,7 +107,7 @@ type Subscription struct {
 }
 
 // Subscribe has f called for all events that match, also for those that are kept. [Client.Run] calls it. The first filter is for the
-// first pattern of an event, and so on.
+// first pattern of an event, and so on. An event that matches several subscriptions of one Channel goes to the oldest of them.
 func (h *Channel) Subscribe(ctx context.Context, f func(Event), filters ...Filter) (*Subscription, error) {
 	c := h.c
 	c.mu.Lock()
@@ -112,7 +115,7 @@ func (h *Channel) Subscribe(ctx context.Context, f func(Event), filters ...Filte
 	s := &Subscription{h, c.last}
 	c.subscribers[s.id] = f
 	c.mu.Unlock()
-	if _, err := c.c.Do(ctx, subscription(h.handle, s.id, filters)); err != nil {
+	if _, err := c.c.Acquire(ctx, subscription(h.handle, s.id, filters), func(ais.Answer) *ais.Request { return s.ending() }); err != nil {
 		c.forget(s.id)
 		return nil, call.Failed(err, reasons, "evt: subscribe to %q", h.name)
 	}
@@ -125,38 +128,83 @@ func (c *Client) forget(id uint64) {
 	delete(c.subscribers, id)
 }
 
-// Close ends the subscription. f is not called any more.
+// Close ends the subscription, even if ctx has ended. f is not called any more.
 func (s *Subscription) Close(ctx context.Context) error {
 	s.h.c.forget(s.id)
-	_, err := s.h.c.c.Do(ctx, ais.New(reqUnsubscribe, 32).Uint32(16, s.h.handle).Uint64(24, s.id))
-	return call.Failed(err, reasons, "evt: end a subscription to %q", s.h.name)
+	return call.Failed(s.h.c.c.Release(ctx, s.ending()), reasons, "evt: end a subscription to %q", s.h.name)
+}
+
+func (s *Subscription) ending() *ais.Request {
+	return ais.New(reqUnsubscribe, 32).Uint32(16, s.h.handle).Uint64(24, s.id)
 }
 
 // Run calls subscribers until ctx ends, whose error it then returns, or until Close, when it returns nil. [ErrNotRunning]: the
-// service has ended. One goroutine at a time may run.
+// service has ended, or a subscribed channel ceased to exist while this node was cut off. One goroutine at a time may run. The
+// next Run continues with the first event that this one has not delivered.
 func (c *Client) Run(ctx context.Context) error {
+	if err := c.deliver(ctx); errors.Is(cserr.From(err), cserr.BadHandle) {
+		return nil
+	} else if err != nil {
+		return call.Failed(err, reasons, "evt: wait for events")
+	}
 	return c.c.Run(ctx, func(e ais.Answer) error {
 		if e.ID() != eventAvailable {
 			return nil
 		}
-		a, err := c.c.Do(context.WithoutCancel(ctx), ais.New(reqFetch, 16))
-		if errors.Is(err, cserr.NotExist) {
-			return nil // its subscription has ended meanwhile
-		}
-		if err != nil {
-			return err
-		}
-		c.mu.Lock()
-		f := c.subscribers[a.Uint64(344)]
-		c.mu.Unlock()
-		if f != nil {
-			f(event(a))
-		}
-		return nil
+		c.fetch(context.WithoutCancel(ctx))
+		return c.deliver(ctx)
 	})
 }
 
-// Lost is the ID of an event that tells of a loss.
+type fetched struct {
+	event ais.Answer
+	err   error
+}
+
+// fetch requests the next event. The service hands it out only once, so the request outlives Run.
+func (c *Client) fetch(ctx context.Context) {
+	result := make(chan fetched, 1)
+	c.mu.Lock()
+	c.fetching = result
+	c.mu.Unlock()
+	go func() {
+		var f fetched
+		f.err = call.Retry(ctx, func(ctx context.Context) (err error) {
+			f.event, err = c.c.Do(ctx, ais.New(reqFetch, 16))
+			return err
+		})
+		result <- f
+	}()
+}
+
+// deliver waits for the outstanding fetch, if there is one, and calls the subscriber.
+func (c *Client) deliver(ctx context.Context) error {
+	c.mu.Lock()
+	result := c.fetching
+	c.mu.Unlock()
+	if result == nil {
+		return nil
+	}
+	var f fetched
+	select {
+	case f = <-result:
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	c.mu.Lock()
+	c.fetching = nil
+	subscriber := c.subscribers[f.event.Uint64(344)]
+	c.mu.Unlock()
+	switch {
+	case errors.Is(f.err, cserr.NotExist): // its subscription has ended meanwhile
+		return nil
+	case f.err == nil && subscriber != nil:
+		subscriber(event(f.event))
+	}
+	return f.err
+}
+
+// Lost is the ID of the event that reports a gap: the subscription may have missed events.
 const Lost = 1
 
 // Event is what programs publish.

@@ -64,6 +64,8 @@ func (o Options) model() uint32 {
 //
 // Methods may be called from any goroutine, also from a callback.
 type Client struct {
+	tracking call.Sequence
+
 	conn  *conn.Conn
 	model uint32
 	typ   Type
@@ -122,14 +124,17 @@ func (q *Client) Quorate(ctx context.Context) (bool, error) {
 // flags say which: [TrackChanges] is the usual one. [cserr.Exist]: it was called
 // before; the present state comes all the same.
 func (q *Client) TrackStart(ctx context.Context, flags uint32) error {
-	err := call.Status(ctx, q.conn, ipcmsg.QuorumTrackStartRequest{TrackFlags: flags}.Append(nil))
+	err := q.tracking.Acquire(ctx, call.Sender(q.conn, ipcmsg.QuorumTrackStartRequest{TrackFlags: flags}.Append(nil)), q.stopTracking)
 	return call.Failed(err, call.Reasons{cserr.Exist: "it was done before"}, "quorum: ask for events")
 }
 
-// TrackStop ends the events; events under way still arrive.
+// TrackStop ends the events, even if ctx has ended; events under way still arrive.
 func (q *Client) TrackStop(ctx context.Context) error {
-	err := call.Status(ctx, q.conn, ipcmsg.AppendRequest(nil, ipcmsg.QuorumReqTrackStop))
-	return call.Failed(err, nil, "quorum: ask for no more events")
+	return call.Failed(q.tracking.Release(ctx, q.stopTracking), nil, "quorum: ask for no more events")
+}
+
+func (q *Client) stopTracking(ctx context.Context) error {
+	return call.Status(ctx, q.conn, ipcmsg.AppendRequest(nil, ipcmsg.QuorumReqTrackStop))
 }
 
 // Run calls back for events until ctx ends, whose error it then returns, or until

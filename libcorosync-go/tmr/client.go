@@ -82,7 +82,8 @@ func (c *Client) start(ctx context.Context, kind uint32, first int64, period tim
 	t := &Timer{c: c, callback: c.last}
 	c.expired[t.callback] = f
 	c.mu.Unlock()
-	a, err := c.c.Do(ctx, ais.New(reqStart, 48).Uint32(16, kind).Uint64(24, uint64(first)).Uint64(32, uint64(period)).Uint64(40, t.callback))
+	r := ais.New(reqStart, 48).Uint32(16, kind).Uint64(24, uint64(first)).Uint64(32, uint64(period)).Uint64(40, t.callback)
+	a, err := c.c.Acquire(ctx, r, func(a ais.Answer) *ais.Request { return stopping(a.Uint64(24)) })
 	if err != nil {
 		t.forget()
 		return nil, call.Failed(err, reasons, "tmr: start a timer")
@@ -104,12 +105,13 @@ func (t *Timer) Reset(ctx context.Context, after, period time.Duration) error {
 	return call.Failed(err, reasons, "tmr: reset a timer")
 }
 
-// Stop ends the timer. f is not called any more. [cserr.NotExist]: it was stopped already.
+// Stop ends the timer, even if ctx has ended. f is not called any more. [cserr.NotExist]: it was stopped already.
 func (t *Timer) Stop(ctx context.Context) error {
 	t.forget()
-	_, err := t.c.c.Do(ctx, ais.New(reqStop, 24).Uint64(16, t.id))
-	return call.Failed(err, reasons, "tmr: stop a timer")
+	return call.Failed(t.c.c.Release(ctx, stopping(t.id)), reasons, "tmr: stop a timer")
 }
+
+func stopping(id uint64) *ais.Request { return ais.New(reqStop, 24).Uint64(16, id) }
 
 // Skip leaves out the next expiration, which counts all the same. [cserr.NotExist]: the timer has no period.
 func (t *Timer) Skip(ctx context.Context) error {

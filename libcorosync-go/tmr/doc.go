@@ -13,6 +13,9 @@
 //	}
 //	return client.Run(ctx) // calls back until ctx ends
 //
+// Every call returns within about 250 ms after its context has ended, also when the service hangs. A cancelled Start leaves no timer,
+// and [Timer.Stop] works with a context that has ended.
+//
 // "corosync-cfgtool --load openais_tmr" starts the service, corosync_saf(7) tells more.
 //
 // An error says what was attempted. errors.Is tells errors apart: by [ErrNotRunning] and by the result codes of package cserr, which

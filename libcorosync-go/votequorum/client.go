@@ -93,6 +93,8 @@ type Options struct {
 //
 // Methods may be called from any goroutine, also from a callback.
 type Client struct {
+	tracking call.Sequence
+
 	conn  *conn.Conn
 	calls Callbacks
 }
@@ -158,14 +160,19 @@ func (v *Client) SetVotes(ctx context.Context, node, votes uint32) error {
 // the number track. The flags say which: [TrackChanges] is the usual one.
 // [cserr.Exist]: it was called before.
 func (v *Client) TrackStart(ctx context.Context, track uint64, flags uint32) error {
-	err := call.Status(ctx, v.conn, ipcmsg.VotequorumTrackStartRequest{Context: track, TrackFlags: flags}.Append(nil))
+	request := ipcmsg.VotequorumTrackStartRequest{Context: track, TrackFlags: flags}.Append(nil)
+	err := v.tracking.Acquire(ctx, call.Sender(v.conn, request), v.stopTracking)
 	return call.Failed(err, call.Reasons{cserr.Exist: "it was done before"}, "votequorum: ask for events")
 }
 
-// TrackStop ends the events; when not tracking the error is [cserr.NotExist].
+// TrackStop ends the events, even if ctx has ended; when not tracking the error is [cserr.NotExist].
 func (v *Client) TrackStop(ctx context.Context) error {
-	err := call.Status(ctx, v.conn, ipcmsg.AppendRequest(nil, ipcmsg.VotequorumReqTrackStop))
+	err := v.tracking.Release(ctx, v.stopTracking)
 	return call.Failed(err, call.Reasons{cserr.NotExist: "nobody asked for them"}, "votequorum: ask for no more events")
+}
+
+func (v *Client) stopTracking(ctx context.Context) error {
+	return call.Status(ctx, v.conn, ipcmsg.AppendRequest(nil, ipcmsg.VotequorumReqTrackStop))
 }
 
 // checkName applies the library's own limit: 1 to 254 bytes.
@@ -182,9 +189,14 @@ func (v *Client) QdeviceRegister(ctx context.Context, name string) error {
 	return v.device(ctx, "register", name, ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(name)})
 }
 
-// QdeviceUnregister removes the quorum device; the name must be its name.
+// QdeviceUnregister removes the quorum device, even if ctx has ended; the name must be its name.
 func (v *Client) QdeviceUnregister(ctx context.Context, name string) error {
-	return v.device(ctx, "remove", name, ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceUnregister, Name: []byte(name)})
+	err := checkName(name)
+	if err == nil {
+		request := ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceUnregister, Name: []byte(name)}
+		err = call.Release(ctx, call.Sender(v.conn, request.Append(nil)))
+	}
+	return call.Failed(err, devices, "votequorum: remove quorum device %q", name)
 }
 
 // device sends a request about the quorum device.

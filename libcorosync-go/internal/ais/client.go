@@ -23,6 +23,8 @@ type Client struct {
 	service Service
 	main    *conn.Conn
 
+	acquiring call.Sequence
+
 	mu     sync.Mutex          // guards the next ones
 	others map[*conn.Conn]bool // true: a call waits there
 	closed bool

@@ -20,6 +20,11 @@ func Status(ctx context.Context, c *conn.Conn, request []byte) error {
 	return h.Error.Err()
 }
 
+// Sender returns a function that calls [Status] with a request, for [Release] and [Sequence].
+func Sender(c *conn.Conn, request []byte) func(context.Context) error {
+	return func(ctx context.Context) error { return Status(ctx, c, request) }
+}
+
 // Do sends a request and parses the response. The error field of the response
 // is left to the caller. A response that cannot be parsed is
 // [cserr.Library].
