@@ -8,7 +8,9 @@ import (
 	"net"
 	"os"
 	"sync"
+	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 )
 
@@ -24,28 +26,33 @@ type Options struct {
 // Conn is a client's connection to the service on its node. Its methods may be called from any
 // goroutine. After ErrLost it is of no use: dial again.
 //
-// When the service is replaced by another version, the connection goes on with that one.
+// When the service is replaced by another version, the connection goes on with that one. Events keep their order, and each is
+// delivered once.
 type Conn struct {
 	name  string
 	event func([]byte)
 
-	mu      sync.Mutex // guards all below
-	line    *line      // where requests are sent
-	session uint64
-	version string
-	last    uint64 // number of a request
-	waiting map[uint64]chan reply
-	err     error // why it is over
-	moving  chan struct{}
-	done    chan struct{} // closed after err has been set
+	life context.Context // ends after err has been set
+	end  context.CancelFunc
+
+	mu       sync.Mutex // guards all below
+	line     *line      // where requests are sent
+	session  uint64
+	version  string
+	last     uint64                // number of a request
+	waiting  map[uint64]chan reply // requests without a response, including cancelled ones
+	err      error                 // why it is over
+	moving   chan struct{}         // during a replacement: closed when requests may be sent again
+	answered chan struct{}         // during a replacement: closed when waiting is empty
 }
 
 // line is one connection to one process.
 type line struct {
-	conn    *net.UnixConn
-	in      *bufio.Reader
-	mu      sync.Mutex     // one request at a time is written
-	writers sync.WaitGroup // requests that are to be written
+	conn  *net.UnixConn
+	in    *bufio.Reader
+	mu    ctxsync.Mutex // one request at a time is written
+	early [][]byte      // events that came before the handshake had ended
+	ended chan struct{} // closed when all its events have been delivered
 }
 
 type reply struct {
@@ -55,11 +62,12 @@ type reply struct {
 
 // Dial connects to a service on this node.
 func Dial(ctx context.Context, name string, o Options) (*Conn, error) {
-	c := &Conn{name: name, event: o.Event, waiting: make(map[uint64]chan reply), done: make(chan struct{})}
+	c := &Conn{name: name, event: o.Event, waiting: make(map[uint64]chan reply)}
 	l, err := c.connect(ctx, 0)
 	if err != nil {
 		return nil, fmt.Errorf("component %s: %w", name, err)
 	}
+	c.life, c.end = context.WithCancel(context.Background())
 	c.line = l
 	go c.read(l)
 	return c, nil
@@ -72,11 +80,10 @@ func (c *Conn) connect(ctx context.Context, session uint64) (*line, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotRunning, err)
 	}
-	l := &line{conn: conn.(*net.UnixConn), in: bufio.NewReader(conn)}
+	l := &line{conn: conn.(*net.UnixConn), in: bufio.NewReader(conn), ended: make(chan struct{})}
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
-	defer stop()
 	err = c.greet(l, session)
-	if err != nil {
+	if !stop() || err != nil {
 		conn.Close()
 		if ctx.Err() != nil {
 			err = ctx.Err()
@@ -111,7 +118,7 @@ func (c *Conn) greet(l *line, session uint64) error {
 			c.session, c.version = number, string(body)
 			return nil
 		case k == kindEvent: // adopted already
-			c.tell(body)
+			l.early = append(l.early, body)
 		default:
 			return errFrame
 		}
@@ -147,26 +154,32 @@ func (c *Conn) request(ctx context.Context, k kind, body []byte) ([]byte, error)
 		return nil, fmt.Errorf("component %s: %w", c.name, ErrTooLong)
 	}
 	answer := make(chan reply, 1)
-	number, err := c.send(ctx, k, body, answer)
-	if err != nil {
+	if err := c.send(ctx, k, body, answer); err != nil {
 		return nil, fmt.Errorf("component %s: %w", c.name, err)
 	}
+	var r reply
 	select {
-	case r := <-answer:
-		if r.err != nil {
-			return nil, fmt.Errorf("component %s: %w", c.name, r.err)
-		}
-		return r.body, nil
+	case r = <-answer:
 	case <-ctx.Done():
-		c.mu.Lock()
-		delete(c.waiting, number)
-		c.mu.Unlock()
 		return nil, ctx.Err()
+	case <-c.life.Done():
+		select {
+		case r = <-answer:
+		default:
+			r.err = c.err
+		}
 	}
+	if r.err != nil {
+		return nil, fmt.Errorf("component %s: %w", c.name, r.err)
+	}
+	return r.body, nil
 }
 
 // send writes a request to the process that has the service now.
-func (c *Conn) send(ctx context.Context, k kind, body []byte, answer chan reply) (uint64, error) {
+func (c *Conn) send(ctx context.Context, k kind, body []byte, answer chan reply) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	for c.moving != nil && c.err == nil {
 		moving := c.moving
@@ -174,30 +187,70 @@ func (c *Conn) send(ctx context.Context, k kind, body []byte, answer chan reply)
 		select {
 		case <-moving:
 		case <-ctx.Done():
-			return 0, ctx.Err()
+			return ctx.Err()
 		}
 		c.mu.Lock()
 	}
 	if c.err != nil {
 		c.mu.Unlock()
-		return 0, c.err
+		return c.err
 	}
 	c.last++
 	number, l := c.last, c.line
 	c.waiting[number] = answer
-	l.writers.Add(1)
-	defer l.writers.Done()
 	c.mu.Unlock()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if _, err := l.conn.Write(frame(k, number, body)); err != nil {
+	if !l.write(ctx, frame(k, number, body)) {
+		c.finish(number, reply{}) // no response will come
+		return ctx.Err()
+	}
+	return nil
+}
+
+// write sends a frame, and returns false if ctx ended before its first byte. If ctx ends later, the rest is sent in the background.
+func (l *line) write(ctx context.Context, b []byte) (begun bool) {
+	if l.mu.LockContext(ctx) != nil {
+		return false
+	}
+	interrupted := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		_ = l.conn.SetWriteDeadline(time.Unix(1, 0)) // fails only when the connection is closed
+		close(interrupted)
+	})
+	n, err := l.conn.Write(b)
+	if !stop() {
+		<-interrupted
+		_ = l.conn.SetWriteDeadline(time.Time{})
+	}
+	switch {
+	case !errors.Is(err, os.ErrDeadlineExceeded):
+		l.written(err)
+	case n == 0:
+		l.mu.Unlock()
+		return false
+	default:
+		go func() {
+			_, err := l.conn.Write(b[n:])
+			l.written(err)
+		}()
+	}
+	return true
+}
+
+func (l *line) written(err error) {
+	if err != nil {
 		l.conn.Close() // the reader tells everybody
 	}
-	return number, nil
+	l.mu.Unlock()
 }
 
 // read takes what a process sends, until it closes the connection.
 func (c *Conn) read(l *line) {
+	defer close(l.ended)
+	defer context.AfterFunc(c.life, func() { l.conn.Close() })()
+	for _, event := range l.early {
+		c.tell(event)
+	}
+	l.early = nil
 	for {
 		k, number, body, err := readFrame(l.in)
 		if err != nil {
@@ -227,42 +280,60 @@ func (c *Conn) finish(number uint64, r reply) {
 	c.mu.Lock()
 	answer := c.waiting[number]
 	delete(c.waiting, number)
+	c.checkAnswered()
 	c.mu.Unlock()
 	if answer != nil {
 		answer <- r
 	}
 }
 
-// move goes on with the next process. This one still gives the answers that it owes.
+// checkAnswered lets a replacement proceed once no response is outstanding. It is called with mu held.
+func (c *Conn) checkAnswered() {
+	if c.answered != nil && len(c.waiting) == 0 {
+		close(c.answered)
+		c.answered = nil
+	}
+}
+
+// move continues with the next process. New requests wait until that has adopted this client.
+//
+// The adoption follows the last response of the old process, because a change through that one would take the client back. The old
+// process sends the events up to the adoption and the new one those after it, so the old connection is read to its end first.
 func (c *Conn) move(old *line) {
-	moving := make(chan struct{})
 	c.mu.Lock()
-	if c.line != old || c.err != nil {
-		c.mu.Unlock()
+	defer c.mu.Unlock()
+	if c.line != old || c.moving != nil || c.err != nil {
 		return
 	}
-	c.moving = moving
-	session := c.session
-	c.mu.Unlock()
+	answered, session := make(chan struct{}), c.session
+	c.moving, c.answered = make(chan struct{}), answered
+	c.checkAnswered()
 	go func() {
-		next, err := c.connect(context.Background(), session)
-		c.mu.Lock()
-		if err == nil && c.err != nil { // closed meanwhile
-			next.conn.Close()
-		} else if err == nil {
-			c.line = next
-			go c.read(next)
+		select {
+		case <-answered:
+		case <-c.life.Done():
 		}
-		c.moving = nil
-		close(moving)
-		c.mu.Unlock()
-		if err != nil {
-			old.conn.Close() // its reader tells everybody
-			return
+		next, err := c.connect(c.life, session)
+		c.moved(next, err)
+		if err == nil {
+			_ = old.conn.CloseWrite() // fails only when the connection has ended
+			<-old.ended
+			c.read(next)
 		}
-		old.writers.Wait()
-		_ = old.conn.CloseWrite()
 	}()
+}
+
+// moved ends a replacement with the connection to the new process, or with an error.
+func (c *Conn) moved(next *line, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err != nil {
+		c.fail(fmt.Errorf("%w: %w", ErrLost, err))
+	} else {
+		c.line = next
+	}
+	close(c.moving)
+	c.moving = nil
 }
 
 // over ends the connection, unless it goes on elsewhere.
@@ -270,36 +341,31 @@ func (c *Conn) over(l *line, err error) {
 	l.conn.Close()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.line != l {
-		return
-	}
-	c.fail(fmt.Errorf("%w: %w", ErrLost, err))
-	for number, answer := range c.waiting {
-		delete(c.waiting, number)
-		answer <- reply{err: c.err}
+	if c.line == l {
+		c.fail(fmt.Errorf("%w: %w", ErrLost, err))
 	}
 }
 
 func (c *Conn) fail(err error) {
 	if c.err == nil {
 		c.err = err
-		close(c.done)
+		c.end()
 	}
 }
 
 // Close ends the connection. Calls that wait return.
 func (c *Conn) Close() error {
 	c.mu.Lock()
+	defer c.mu.Unlock()
+	err := c.line.conn.Close()
 	c.fail(net.ErrClosed)
-	l := c.line
-	c.mu.Unlock()
-	return l.conn.Close()
+	return err
 }
 
 // Wait returns when the connection is over, for clients that only listen.
 func (c *Conn) Wait(ctx context.Context) error {
 	select {
-	case <-c.done:
+	case <-c.life.Done():
 		return fmt.Errorf("component %s: %w", c.name, c.err)
 	case <-ctx.Done():
 		return nil
