@@ -18,7 +18,7 @@ func (s *State) invariants() error {
 				return fmt.Errorf("channel %q has an open count of %d", c.name, opens)
 			}
 		}
-		for _, k := range c.kept {
+		for k := range c.kept.all() {
 			if k.until < s.due {
 				return fmt.Errorf("an event of channel %q expires before the next tick", c.name)
 			}

@@ -1,5 +1,7 @@
 package evt
 
+import "slices"
+
 // Sizes of a queue, as those of openais.
 const (
 	QueueSize   = 1000
@@ -15,11 +17,13 @@ type Delivery struct {
 
 // Queue has the events that a client has not taken yet. The zero value is empty.
 //
-// A full queue loses events of the lowest priority, the latest first. The client is told with an event of the service itself.
+// A full queue loses events of the lowest priority, the latest first. Each subscription that has lost one is told with [Lost].
 type Queue struct {
 	lists [4][]Delivery `handover:"lists"`
 	count int           `handover:"count"`
 	lost  bool          `handover:"lost"`
+	// gaps are the notices that are due once there is room again.
+	gaps []Delivery `handover:"gaps,optional"`
 }
 
 // Lost is the event that tells of a loss.
@@ -39,31 +43,68 @@ func (q *Queue) Add(d Delivery) {
 			lowest--
 		}
 		if lowest <= int(d.Event.Priority) {
+			q.lose(d)
 			return
 		}
-		q.lists[lowest] = q.lists[lowest][:len(q.lists[lowest])-1]
+		last := len(q.lists[lowest]) - 1
+		q.lose(q.lists[lowest][last])
+		q.lists[lowest] = q.lists[lowest][:last]
 		q.count--
 	}
 	q.lists[d.Event.Priority] = append(q.lists[d.Event.Priority], d)
 	q.count++
 }
 
+func (q *Queue) lose(d Delivery) {
+	if !slices.ContainsFunc(q.gaps, func(g Delivery) bool { return g.Open == d.Open && g.Subscription == d.Subscription }) {
+		q.gaps = append(q.gaps, Delivery{Lost, d.Open, d.Subscription})
+	}
+}
+
 // Take removes the first event of the highest priority. After a loss it first tells of that, once there is room again.
 func (q *Queue) Take() (d Delivery, ok bool) {
-	for i := range q.lists {
-		if len(q.lists[i]) == 0 {
-			continue
+	q.reportLosses()
+	for i, list := range q.lists {
+		if len(list) > 0 {
+			d, list[0] = list[0], Delivery{}
+			q.lists[i] = list[1:]
+			q.count--
+			return d, true
 		}
-		d = q.lists[i][0]
-		if q.lost && q.count <= QueueResume {
-			q.lost = false
-			return Delivery{Lost, d.Open, d.Subscription}, true
-		}
-		q.lists[i] = q.lists[i][1:]
-		q.count--
-		return d, true
 	}
 	return d, false
+}
+
+// reportLosses puts the notices that are due at the head of the queue.
+func (q *Queue) reportLosses() {
+	if !q.lost || q.count > QueueResume {
+		return
+	}
+	for _, list := range q.lists {
+		if len(q.gaps) == 0 && len(list) > 0 { // a queue of release 06049e7 does not say who has lost events
+			q.lose(list[0])
+		}
+	}
+	q.lists[0] = slices.Concat(q.gaps, q.lists[0])
+	q.count += len(q.gaps)
+	q.lost, q.gaps = false, nil
+}
+
+// addNotices queues [Lost] for subscriptions that do not have it waiting. Notices may exceed the size of the queue, and are never
+// displaced, because they have the highest priority.
+func (q *Queue) addNotices(notices []Delivery) {
+	waiting := make(map[Delivery]bool)
+	for _, d := range q.lists[0] {
+		if d.Event.ID == Lost.ID { // a copy after a hand-over
+			waiting[Delivery{Lost, d.Open, d.Subscription}] = true
+		}
+	}
+	for _, d := range notices {
+		if !waiting[d] {
+			q.lists[0] = append(q.lists[0], d)
+			q.count++
+		}
+	}
 }
 
 // Drop removes the events for which it is asked.
@@ -79,4 +120,9 @@ func (q *Queue) Drop(which func(Delivery) bool) {
 		q.lists[i] = keep
 		q.count += len(keep)
 	}
+	if len(q.gaps) > 0 {
+		q.gaps = slices.DeleteFunc(q.gaps, which)
+		q.lost = len(q.gaps) > 0
+	}
+	q.reportLosses() // the queue may be empty now
 }

@@ -115,6 +115,12 @@ type State struct {
 	last  uint64
 	bytes int // of the events that are kept
 	due   int64
+
+	// Indexes, which Load rebuilds.
+	opened   map[replica.Client]map[uint64]bool // the channels of each client
+	retained map[uint64][]*kept                 // by event ID, which repeats after 2^32 events
+	expiry   expiryHeap
+	count    int // of the events that are kept
 }
 
 type channel struct {
@@ -122,12 +128,7 @@ type channel struct {
 	name     string
 	unlinked bool
 	by       map[replica.Client]int
-	kept     []kept
-}
-
-type kept struct {
-	*Event
-	until int64
+	kept     keptList
 }
 
 // New returns a state without channels.
@@ -140,6 +141,8 @@ func New(published func(channel uint64, e *Event)) *State {
 func (s *State) clear() {
 	s.names, s.ids = make(map[string]*channel), make(map[uint64]*channel)
 	s.last, s.bytes, s.due = reserved, 0, math.MaxInt64
+	s.opened, s.retained = make(map[replica.Client]map[uint64]bool), make(map[uint64][]*kept)
+	s.expiry, s.count = nil, 0
 }
 
 // Due is when Tick is needed next, or before.
@@ -148,7 +151,7 @@ func (s *State) Due() int64 { return s.due }
 // Kept are the events of a channel that are kept, the oldest first.
 func (s *State) Kept(id uint64) (list []*Event) {
 	if c := s.ids[id]; c != nil {
-		for _, k := range c.kept {
+		for k := range c.kept.all() {
 			list = append(list, k.Event)
 		}
 	}
@@ -173,7 +176,7 @@ func (s *State) apply(by replica.Client, r Request) Answer {
 		if c == nil || c.name != string(r.Name) {
 			return Answer{Error: cserr.NotExist}
 		}
-		c.by[by]++
+		s.setOpens(c, by, c.by[by]+1)
 		return Answer{cserr.OK, c.id}
 	case Unlink:
 		c := s.names[string(r.Name)]
@@ -182,15 +185,12 @@ func (s *State) apply(by replica.Client, r Request) Answer {
 		}
 		c.unlinked = true
 		delete(s.names, c.name)
-		s.drop(c, func(kept) bool { return true })
+		s.dropAll(c)
 		s.leave(c)
 		return Answer{Error: cserr.OK}
 	case Clear:
-		for _, c := range s.ids {
-			if slices.ContainsFunc(c.kept, func(k kept) bool { return k.ID == r.ID }) {
-				s.drop(c, func(k kept) bool { return k.ID == r.ID })
-				return Answer{Error: cserr.OK}
-			}
+		if s.dropID(r.ID) {
+			return Answer{Error: cserr.OK}
 		}
 		return Answer{Error: cserr.NotExist}
 	case Tick:
@@ -202,9 +202,7 @@ func (s *State) apply(by replica.Client, r Request) Answer {
 	case c == nil || c.by[by] == 0:
 		return Answer{Error: cserr.NotExist}
 	case r.Op == Close:
-		if c.by[by]--; c.by[by] == 0 {
-			delete(c.by, by)
-		}
+		s.setOpens(c, by, c.by[by]-1)
 		s.leave(c)
 		return Answer{Error: cserr.OK}
 	case r.Op == Publish && r.Event != nil:
@@ -227,14 +225,29 @@ func (s *State) open(by replica.Client, r Request) Answer {
 		c = &channel{id: s.last, name: string(r.Name), by: make(map[replica.Client]int)}
 		s.names[c.name], s.ids[c.id] = c, c
 	}
-	c.by[by]++
+	s.setOpens(c, by, c.by[by]+1)
 	return Answer{cserr.OK, c.id}
+}
+
+// setOpens sets how many times a client has a channel open.
+func (s *State) setOpens(c *channel, by replica.Client, n int) {
+	if n == 0 {
+		delete(c.by, by)
+		if delete(s.opened[by], c.id); len(s.opened[by]) == 0 {
+			delete(s.opened, by)
+		}
+		return
+	}
+	if s.opened[by] == nil {
+		s.opened[by] = make(map[uint64]bool)
+	}
+	c.by[by], s.opened[by][c.id] = n, true
 }
 
 // leave forgets an unlinked channel that nobody has open.
 func (s *State) leave(c *channel) {
 	if c.unlinked && len(c.by) == 0 {
-		s.drop(c, func(kept) bool { return true })
+		s.dropAll(c)
 		delete(s.ids, c.id)
 	}
 }
@@ -251,8 +264,7 @@ func (s *State) publish(by replica.Client, c *channel, r Request) Answer {
 	e.Node, e.ID = by.Node, uint64(by.Node)<<32|s.last&math.MaxUint32
 	if e.Retention > 0 && !c.unlinked {
 		until := r.Now + min(e.Retention, math.MaxInt64-max(r.Now, 0))
-		c.kept = append(c.kept, kept{e, until})
-		s.bytes += e.cost()
+		s.keep(c, e, until)
 		s.due = min(s.due, until)
 	}
 	if s.Published != nil {
@@ -261,31 +273,11 @@ func (s *State) publish(by replica.Client, c *channel, r Request) Answer {
 	return Answer{cserr.OK, e.ID}
 }
 
-func (s *State) drop(c *channel, which func(kept) bool) {
-	c.kept = slices.DeleteFunc(c.kept, func(k kept) bool {
-		if !which(k) {
-			return false
-		}
-		s.bytes -= k.cost()
-		return true
-	})
-}
-
-func (s *State) tick(now int64) {
-	s.due = math.MaxInt64
-	for _, c := range s.ids {
-		s.drop(c, func(k kept) bool { return k.until <= now })
-		for _, k := range c.kept {
-			s.due = min(s.due, k.until)
-		}
-	}
-}
-
 // Gone closes what a client has open. It implements replica.State.
 func (s *State) Gone(by replica.Client) {
-	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
+	for id := range s.opened[by] { // the order has no effect
 		c := s.ids[id]
-		delete(c.by, by)
+		s.setOpens(c, by, 0)
 		s.leave(c)
 	}
 }
@@ -303,8 +295,8 @@ func (s *State) Save() ([]byte, error) {
 		for _, by := range slices.SortedFunc(maps.Keys(c.by), replica.Client.Compare) {
 			w.Uint(uint64(by.Node), by.Number, uint64(c.by[by]))
 		}
-		w.Uint(uint64(len(c.kept)))
-		for _, k := range c.kept {
+		w.Uint(uint64(c.kept.count))
+		for k := range c.kept.all() {
 			w.Uint(uint64(k.until))
 			k.append(&w)
 		}
@@ -321,13 +313,11 @@ func (s *State) Load(saved []byte) error {
 		c := &channel{id: in.Uint(), name: string(in.Bytes()), unlinked: in.Bool(), by: make(map[replica.Client]int)}
 		for range in.Count() {
 			by := replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}
-			c.by[by] = int(in.Uint())
+			s.setOpens(c, by, int(in.Uint()))
 		}
 		for range in.Count() {
-			k := kept{until: int64(in.Uint())}
-			k.Event = parseEvent(in).clone()
-			c.kept = append(c.kept, k)
-			s.bytes += k.cost()
+			until := int64(in.Uint())
+			s.keep(c, parseEvent(in).clone(), until)
 		}
 		if s.ids[c.id] = c; !c.unlinked {
 			s.names[c.name] = c
@@ -342,7 +332,7 @@ func (s *State) Ask([]byte) []byte {
 	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
 		c := s.ids[id]
 		w.Bytes([]byte(c.name))
-		w.Uint(uint64(len(c.by)), uint64(len(c.kept)))
+		w.Uint(uint64(len(c.by)), uint64(c.kept.count))
 	}
 	return w
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// scratch are the fields that are recomputed before each use.
-var scratch = []string{"amf.groups[].units[].items"}
+// scratch are the fields that are recomputed before each use, or whose layout depends on the history and has no effect.
+var scratch = []string{"amf.groups[].units[].items", "evt.expiry"}
 
 // difference returns the path of a value that differs, or "". Unlike reflect.DeepEqual it equates nil and empty.
 func difference(x, y reflect.Value, path string, seen map[uintptr]bool) (found string) {
@@ -20,9 +20,10 @@ func difference(x, y reflect.Value, path string, seen map[uintptr]bool) (found s
 		}
 	}
 	switch kind := x.Kind(); {
+	case slices.Contains(scratch, path):
 	case kind != y.Kind(), (kind == reflect.Slice || kind == reflect.Map) && x.Len() != y.Len():
 		return path
-	case kind == reflect.Invalid, kind == reflect.Func, slices.Contains(scratch, path):
+	case kind == reflect.Invalid, kind == reflect.Func:
 	case kind == reflect.Pointer:
 		if x.IsNil() || y.IsNil() || !seen[x.Pointer()] {
 			seen[x.Pointer()] = true
