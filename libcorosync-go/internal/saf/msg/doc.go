@@ -8,6 +8,7 @@
 //   - A message is in the queue of all nodes when its sender has the answer. It outlives the death of the sender, of the
 //     receiver, and of their nodes.
 //   - A message is taken once, in the order of the priorities, and of the common order.
+//   - [Get] removes a message at once. [Peek] leaves it in the queue, also for the next owner, until [Acknowledge].
 //   - A queue that nobody has open lives for its retention time, a persistent one until it is unlinked.
 //   - The reply to a message goes to the program that waits for it. It is refused if nobody waits any more.
 //

@@ -29,6 +29,11 @@ const (
 	Forget                   // ID of a sender that does not wait any longer
 	Barrier                  // nothing: the state with the answer has all that was answered before, on any node
 	Tick                     // Now
+
+	// These need replication protocol 2.
+
+	Peek        // ID, Time: a new receipt (see NewReceipt). Answer: Message, which stays in the queue, or none
+	Acknowledge // ID, Time: the receipt of a message. Answer: ID if it was removed, 0 if it was gone already
 )
 
 // Priorities is how many there are. 0 is the highest.
@@ -59,7 +64,7 @@ type Message struct {
 	Sender        []byte // a name that the sender chooses
 	Data          []byte
 	Sent          int64  // ns since 1970
-	ReplyTo       uint64 // the sender that waits for a reply, or 0
+	ReplyTo       uint64 // see Waiter and Receipt
 }
 
 func (m *Message) append(w *pack.Writer) {

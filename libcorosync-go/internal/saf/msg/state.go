@@ -53,6 +53,25 @@ type Queue struct {
 	until    int64
 }
 
+// Len is the number of messages.
+func (q *Queue) Len() (n int) {
+	for _, list := range q.Messages {
+		n += len(list)
+	}
+	return n
+}
+
+// take removes a message, in time proportional to its position.
+func (q *Queue) take(priority, i int) *Message {
+	list := q.Messages[priority]
+	m := list[i]
+	copy(list[1:], list[:i])
+	list[0] = nil
+	q.Messages[priority] = list[1:]
+	q.Used[priority] -= uint64(len(m.Data))
+	return m
+}
+
 // Group of queues.
 type Group struct {
 	Name    string
@@ -73,6 +92,8 @@ type State struct {
 	Tell func(to replica.Client, event []byte)
 	// Regrouped, optional, is called on all nodes when a queue has come into a group, or left it.
 	Regrouped func(g *Group, queue string, change Change)
+	// Protocol, optional, returns the replication protocol of the change being applied. The default is 1.
+	Protocol func() int
 
 	names   map[string]*Queue
 	ids     map[uint64]*Queue
@@ -191,12 +212,11 @@ func (s *State) own(q *Queue, r Request) Answer {
 	case Get:
 		for i, list := range q.Messages {
 			if len(list) > 0 {
-				m := list[0]
-				q.Messages[i] = list[1:]
-				q.Used[i] -= uint64(len(m.Data))
-				return Answer{Error: cserr.OK, ID: q.ID, Message: m}
+				return Answer{Error: cserr.OK, ID: q.ID, Message: q.take(i, 0)}
 			}
 		}
+	case Peek, Acknowledge:
+		return s.acknowledged(q, r)
 	case Return:
 		if r.Message == nil || r.Message.Priority >= Priorities || len(r.Message.Data) > MaxMessage {
 			return Answer{Error: cserr.InvalidParam}
@@ -293,11 +313,20 @@ func (s *State) detach(q *Queue) {
 		return
 	}
 	delete(s.names, q.Name)
-	for _, name := range slices.Sorted(maps.Keys(s.groups)) {
-		if g := s.groups[name]; slices.Contains(g.Members, q.Name) {
-			s.leave(g, q.Name)
+	for _, name := range sortedKeys(s.groups, func(g *Group) bool { return slices.Contains(g.Members, q.Name) }) {
+		s.leave(s.groups[name], q.Name)
+	}
+}
+
+// sortedKeys returns the keys of the values that match, in order.
+func sortedKeys[K cmp.Ordered, V any](m map[K]V, match func(V) bool) (keys []K) {
+	for k, v := range m {
+		if match(v) {
+			keys = append(keys, k)
 		}
 	}
+	slices.Sort(keys)
+	return keys
 }
 
 func (s *State) remove(q *Queue) {
@@ -491,17 +520,29 @@ func (s *State) reply(r Request) cserr.Error {
 
 // Gone closes the queues of a client, and forgets that it waits for replies. It implements replica.State.
 func (s *State) Gone(by replica.Client) {
-	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
-		if q := s.ids[id]; q.open && q.owner == by {
-			s.close(q, 0)
-		}
+	for _, id := range sortedKeys(s.ids, func(q *Queue) bool { return q.open && q.owner == by }) {
+		s.close(s.ids[id], 0)
 	}
 	maps.DeleteFunc(s.senders, func(_ uint64, x sender) bool { return x.by == by })
 }
 
+// size estimates the snapshot, so that a large one is not copied while it grows.
+func (s *State) size() (n int) {
+	const queue, message = 512, 32
+	for _, q := range s.ids {
+		n += queue
+		for _, list := range q.Messages {
+			for _, m := range list {
+				n += message + len(m.Sender) + len(m.Data)
+			}
+		}
+	}
+	return n
+}
+
 // Save implements replica.State.
 func (s *State) Save() ([]byte, error) {
-	var w pack.Writer
+	w := make(pack.Writer, 0, s.size())
 	w.Uint(s.last, uint64(s.due), uint64(len(s.ids)))
 	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
 		q := s.ids[id]
@@ -535,8 +576,9 @@ func (s *State) Save() ([]byte, error) {
 	return w, nil
 }
 
-// Load implements replica.State.
+// Load implements replica.State. It calls Regrouped with the differences between the groups.
 func (s *State) Load(saved []byte) error {
+	before := s.groups
 	s.clear()
 	in := pack.Read(saved)
 	s.last, s.due = in.Uint(), int64(in.Uint())
@@ -569,7 +611,11 @@ func (s *State) Load(saved []byte) error {
 	for range in.Count() {
 		s.senders[in.Uint()] = sender{by: replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}, most: in.Uint()}
 	}
-	return in.Verify(saved, s.invariants, s.Save)
+	if err := in.Verify(saved, s.invariants, s.Save); err != nil {
+		return err
+	}
+	s.reportGroups(before)
+	return nil
 }
 
 // Ask lists the queues: name, the node that has it open, messages, and bytes.
