@@ -33,8 +33,9 @@ func (s *State) settle() {
 
 // plan decides about roles. Whoever has one keeps it.
 func (g *group) plan() {
-	for _, u := range g.units {
-		u.items = [Standby + 1]int{}
+	ready := make([]bool, len(g.units))
+	for i, u := range g.units {
+		u.items, ready[i] = [Standby + 1]int{}, u.ready()
 	}
 	for _, it := range g.items {
 		for _, p := range it.places {
@@ -46,18 +47,18 @@ func (g *group) plan() {
 	}
 	for _, it := range g.items {
 		if it.with(Active) == nil {
-			it.give(Active, g.fitActive)
+			it.give(Active, ready, g.fitActive)
 		}
 	}
 	for _, it := range g.items {
 		if it.with(Active) != nil && it.with(Standby) == nil {
-			it.give(Standby, g.fitStandby)
+			it.give(Standby, ready, g.fitStandby)
 		}
 	}
 }
 
 // give finds the place that is the best one for a role: with the lowest number.
-func (it *item) give(r Role, fit func(p *place, busy int) int) {
+func (it *item) give(r Role, ready []bool, fit func(p *place, busy int) int) {
 	busy := 0 // units with the role
 	for _, p := range it.places {
 		if p.unit.items[r] > 0 {
@@ -67,6 +68,9 @@ func (it *item) give(r Role, fit func(p *place, busy int) int) {
 	var found *place
 	least := unfit
 	for _, p := range it.places {
+		if !ready[p.unit.index] {
+			continue
+		}
 		if n := fit(p, busy); n < least {
 			found, least = p, n
 		}
@@ -101,7 +105,7 @@ const unfit = 1 << 40
 func (g *group) fitActive(p *place, busy int) int {
 	active := p.unit.items[Active]
 	switch {
-	case !p.unit.ready() || active >= g.MostActive || active == 0 && busy >= g.Active:
+	case active >= g.MostActive || active == 0 && busy >= g.Active:
 		return unfit
 	case slices.ContainsFunc(p.cells, func(c cell) bool { return c.has == Standby }):
 		return 0
@@ -116,7 +120,7 @@ func (g *group) fitActive(p *place, busy int) int {
 // fitStandby spreads the work. A unit is not active and standby at once.
 func (g *group) fitStandby(p *place, busy int) int {
 	standby := p.unit.items[Standby]
-	if !p.unit.ready() || p.unit.items[Active] > 0 || standby >= g.MostStandby || standby == 0 && busy >= g.Standby {
+	if p.unit.items[Active] > 0 || standby >= g.MostStandby || standby == 0 && busy >= g.Standby {
 		return unfit
 	}
 	return standby
@@ -124,11 +128,9 @@ func (g *group) fitStandby(p *place, busy int) int {
 
 // dismiss takes from a unit all work that it is standby for.
 func (u *unit) dismiss() {
-	for _, it := range u.group.items {
-		for _, p := range it.places {
-			if p.unit == u && p.role == Standby {
-				p.set(None)
-			}
+	for i := 0; u.items[Standby] > 0 && i < len(u.group.items); i++ {
+		if p := u.group.items[i].places[u.index]; p.role == Standby {
+			p.set(None)
 		}
 	}
 }

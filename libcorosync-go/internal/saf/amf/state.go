@@ -29,8 +29,15 @@ type State struct {
 	nodes   []*node
 	groups  []*group
 	names   map[string]*component
+	parts   map[string]partOf
 	begun   bool
 	last    uint64 // number of a call, or of a life
+}
+
+// partOf locates a part of the work.
+type partOf struct {
+	item  *item
+	index int
 }
 
 type node struct {
@@ -50,6 +57,7 @@ type unit struct {
 	group      *group
 	node       *node
 	components []*component
+	index      int // in the group, and of its place in each item
 	// leaving: its work goes to others. down: it has failed too often, and is not started again.
 	leaving, down bool
 	// When these have happened lately.
@@ -63,6 +71,13 @@ type component struct {
 	presence Presence
 	number   uint64 // counts its lives; news of an earlier one mean nothing
 	client   replica.Client
+	cells    []cellOf
+}
+
+// cellOf is a cell with the name of its part.
+type cellOf struct {
+	*cell
+	part string
 }
 
 // item is work, with a place for each unit.
@@ -96,6 +111,7 @@ func (s *State) configure(text string) error {
 		return err
 	}
 	*s = State{Tell: s.Tell, text: text, startup: m.Startup, names: make(map[string]*component), last: s.last}
+	s.parts = make(map[string]partOf)
 	for _, n := range m.Nodes {
 		s.nodes = append(s.nodes, &node{Node: n})
 	}
@@ -103,7 +119,7 @@ func (s *State) configure(text string) error {
 		g := &group{Group: conf}
 		s.groups = append(s.groups, g)
 		for _, conf := range conf.Units {
-			u := &unit{Unit: conf, group: g, node: s.nodes[slices.IndexFunc(m.Nodes, func(n *Node) bool { return n.Name == conf.Node })]}
+			u := &unit{Unit: conf, group: g, index: len(g.units), node: s.nodes[slices.IndexFunc(m.Nodes, func(n *Node) bool { return n.Name == conf.Node })]}
 			g.units = append(g.units, u)
 			for _, conf := range conf.Components {
 				c := &component{Component: conf, unit: u}
@@ -114,11 +130,15 @@ func (s *State) configure(text string) error {
 		for _, conf := range conf.Items {
 			it := &item{Item: conf, before: make([]*component, len(conf.Parts))}
 			g.items = append(g.items, it)
+			for i, part := range conf.Parts {
+				s.parts[part.Name] = partOf{it, i}
+			}
 			for _, u := range g.units {
-				p := &place{unit: u, item: it}
+				p := &place{unit: u, item: it, cells: make([]cell, len(conf.Parts))}
 				it.places = append(it.places, p)
-				for _, part := range conf.Parts {
-					p.cells = append(p.cells, cell{component: u.components[u.takes(part.Type)]})
+				for i, part := range conf.Parts {
+					c := u.components[u.takes(part.Type)]
+					p.cells[i].component, c.cells = c, append(c.cells, cellOf{&p.cells[i], part.Name})
 				}
 			}
 		}
@@ -307,14 +327,8 @@ func (s *State) cleaned(c *component) {
 
 // forget says that a component has no role any more.
 func (s *State) forget(c *component) {
-	for _, it := range c.unit.group.items {
-		for _, p := range it.places {
-			for i := range p.cells {
-				if p.cells[i].component == c {
-					p.cells[i] = cell{component: c}
-				}
-			}
-		}
+	for _, at := range c.cells {
+		*at.cell = cell{component: c}
 	}
 }
 

@@ -62,13 +62,9 @@ type assignment struct {
 }
 
 func (s *State) roles(c *component) (list []assignment) {
-	for _, it := range c.unit.group.items {
-		for _, p := range it.places {
-			for i := range p.cells {
-				if x := p.cells[i]; x.component == c && x.has != None {
-					list = append(list, assignment{it.Parts[i].Name, x.has, x.call})
-				}
-			}
+	for _, x := range c.cells {
+		if x.has != None {
+			list = append(list, assignment{x.part, x.has, x.call})
 		}
 	}
 	return list
@@ -106,15 +102,13 @@ type Member struct {
 
 // Members are the components with a role for a part.
 func (s *State) Members(part string) (list []Member) {
-	for _, g := range s.groups {
-		for _, it := range g.items {
-			for _, p := range it.places {
-				for i := range p.cells {
-					if c := &p.cells[i]; it.Parts[i].Name == part && c.has != None {
-						list = append(list, Member{c.component.Name, c.has})
-					}
-				}
-			}
+	at, ok := s.parts[part]
+	if !ok {
+		return nil
+	}
+	for _, p := range at.item.places {
+		if c := &p.cells[at.index]; c.has != None {
+			list = append(list, Member{c.component.Name, c.has})
 		}
 	}
 	return list
@@ -122,14 +116,8 @@ func (s *State) Members(part string) (list []Member) {
 
 // Part returns a part of the work by its name.
 func (s *State) Part(name string) *Part {
-	for _, g := range s.groups {
-		for _, it := range g.items {
-			for _, p := range it.Parts {
-				if p.Name == name {
-					return p
-				}
-			}
-		}
+	if at, ok := s.parts[name]; ok {
+		return at.item.Parts[at.index]
 	}
 	return nil
 }

@@ -28,6 +28,8 @@ type State struct {
 	opens     map[uint64]*open
 	locks     map[uint64]*lock
 	last      uint64 // id
+
+	owned map[replica.Client]map[uint64]*open // an index of opens
 }
 
 // resource lives as long as it is open somewhere, or has orphans.
@@ -41,6 +43,7 @@ type open struct {
 	id       uint64
 	owner    replica.Client
 	resource *resource
+	locks    int // held or waited for through it
 }
 
 type lock struct {
@@ -62,6 +65,23 @@ func New(tell func(to replica.Client, event []byte)) *State {
 
 func (s *State) clear() {
 	s.resources, s.opens, s.locks = make(map[string]*resource), make(map[uint64]*open), make(map[uint64]*lock)
+	s.owned = make(map[replica.Client]map[uint64]*open)
+}
+
+func (s *State) addOpen(o *open) {
+	if s.owned[o.owner] == nil {
+		s.owned[o.owner] = make(map[uint64]*open)
+	}
+	s.opens[o.id], s.owned[o.owner][o.id] = o, o
+	o.resource.opens++
+}
+
+func (s *State) addLock(l *lock) {
+	s.locks[l.id] = l
+	l.resource.locks = append(l.resource.locks, l)
+	if l.open != nil {
+		l.open.locks++
+	}
 }
 
 // Change makes one change. It implements replica.State.
@@ -100,11 +120,7 @@ func (s *State) apply(by replica.Client, r Request) Answer {
 	case Lock:
 		return s.lock(o, r)
 	case Purge:
-		for _, l := range slices.Clone(o.resource.locks) {
-			if l.open == nil {
-				s.remove(l)
-			}
-		}
+		s.removeIf(o.resource, func(l *lock) bool { return l.open == nil })
 		s.settle(o.resource)
 		return Answer{Error: cserr.OK}
 	}
@@ -125,26 +141,35 @@ func (s *State) open(by replica.Client, r Request) Answer {
 		s.resources[res.name] = res
 	}
 	s.last++
-	res.opens++
-	s.opens[s.last] = &open{id: s.last, owner: by, resource: res}
+	s.addOpen(&open{id: s.last, owner: by, resource: res})
 	return Answer{Error: cserr.OK, ID: s.last}
 }
 
 // close ends what a client has opened, with its locks.
 func (s *State) close(o *open) {
-	for _, l := range slices.Clone(o.resource.locks) {
-		if l.open != o {
-			continue
-		}
-		if l.granted && l.flags&Orphan != 0 {
-			l.open = nil
-			continue
-		}
-		s.end(l, cserr.NotExist, 0)
-	}
+	r := o.resource
 	delete(s.opens, o.id)
-	o.resource.opens--
-	s.settle(o.resource)
+	if delete(s.owned[o.owner], o.id); len(s.owned[o.owner]) == 0 {
+		delete(s.owned, o.owner)
+	}
+	r.opens--
+	if o.locks == 0 {
+		s.discard(r)
+		return
+	}
+	s.removeIf(r, func(l *lock) bool {
+		switch {
+		case l.open != o:
+			return false
+		case !l.granted:
+			s.tell(l, Event{Lock: l.id, Error: cserr.NotExist})
+		case l.flags&Orphan != 0:
+			l.open = nil
+			return false
+		}
+		return true
+	})
+	s.settle(r)
 }
 
 func (s *State) lock(o *open, r Request) Answer {
@@ -172,8 +197,7 @@ func (s *State) lock(o *open, r Request) Answer {
 	}
 	s.last++
 	l.id, l.granted = s.last, len(way) == 0
-	s.locks[l.id] = l
-	o.resource.locks = append(o.resource.locks, l)
+	s.addLock(l)
 	if l.granted {
 		return Answer{Error: cserr.OK, ID: l.id, Status: Granted}
 	}
@@ -209,22 +233,8 @@ func orphaned(l *lock, way []*lock) bool {
 	return l.flags&Orphan != 0 && slices.ContainsFunc(way, func(x *lock) bool { return x.open == nil })
 }
 
-// settle grants what can be granted now, and forgets a resource that nobody needs.
-func (s *State) settle(r *resource) {
-	for i := 0; i < len(r.locks); i++ {
-		l := r.locks[i]
-		if l.granted {
-			continue
-		}
-		switch way := inTheWay(l, r.locks); {
-		case len(way) == 0:
-			l.granted = true
-			s.tell(l, Event{Lock: l.id, Error: cserr.OK, Status: Granted})
-		case orphaned(l, way):
-			s.end(l, cserr.OK, Orphaned)
-			i--
-		}
-	}
+// discard forgets a resource that nobody needs.
+func (s *State) discard(r *resource) {
 	if r.opens == 0 && len(r.locks) == 0 {
 		delete(s.resources, r.name)
 	}
@@ -235,12 +245,23 @@ func (s *State) end(l *lock, err cserr.Error, status Status) {
 	if !l.granted {
 		s.tell(l, Event{Lock: l.id, Error: err, Status: status})
 	}
-	s.remove(l)
+	s.removeIf(l.resource, func(x *lock) bool { return x == l })
 }
 
-func (s *State) remove(l *lock) {
-	delete(s.locks, l.id)
-	l.resource.locks = slices.DeleteFunc(l.resource.locks, func(x *lock) bool { return x == l })
+// removeIf calls remove once for each lock of r, in order, and removes those for which it returns true.
+func (s *State) removeIf(r *resource, remove func(*lock) bool) {
+	kept := r.locks[:0]
+	for _, l := range r.locks {
+		if !remove(l) {
+			kept = append(kept, l)
+			continue
+		}
+		if delete(s.locks, l.id); l.open != nil {
+			l.open.locks--
+		}
+	}
+	clear(r.locks[len(kept):])
+	r.locks = kept
 }
 
 func (s *State) tell(l *lock, e Event) {
@@ -260,37 +281,10 @@ func (s *State) expire(l *lock) Answer {
 	return Answer{Error: cserr.OK}
 }
 
-// circle says whether the client of l waits for itself, perhaps by way of others.
-func (s *State) circle(l *lock) bool {
-	seen := map[replica.Client]bool{}
-	next := []*lock{l}
-	for len(next) > 0 {
-		w := next[0]
-		next = next[1:]
-		for _, x := range inTheWay(w, w.resource.locks) {
-			if x.open == nil || seen[x.open.owner] {
-				continue
-			}
-			if x.open.owner == l.open.owner {
-				return true
-			}
-			seen[x.open.owner] = true
-			for _, other := range s.locks {
-				if !other.granted && other.open.owner == x.open.owner {
-					next = append(next, other)
-				}
-			}
-		}
-	}
-	return false
-}
-
 // Gone ends all that a client has opened. It implements replica.State.
 func (s *State) Gone(c replica.Client) {
-	for _, id := range slices.Sorted(maps.Keys(s.opens)) {
-		if o := s.opens[id]; o.owner == c {
-			s.close(o)
-		}
+	for _, id := range slices.Sorted(maps.Keys(s.owned[c])) {
+		s.close(s.owned[c][id])
 	}
 }
 
@@ -332,15 +326,12 @@ func (s *State) Load(saved []byte) error {
 		r := &resource{name: string(in.Bytes())}
 		s.resources[r.name] = r
 		for range in.Count() {
-			id := in.Uint()
-			s.opens[id] = &open{id: id, owner: replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}, resource: r}
-			r.opens++
+			s.addOpen(&open{id: in.Uint(), owner: replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}, resource: r})
 		}
 		for range in.Count() {
 			l := &lock{id: in.Uint(), open: s.opens[in.Uint()], resource: r, mode: Mode(in.Uint()), flags: Flags(in.Uint()), signal: in.Uint()}
 			l.granted = in.Bool()
-			s.locks[l.id] = l
-			r.locks = append(r.locks, l)
+			s.addLock(l)
 		}
 	}
 	return in.Verify(saved, s.invariants, s.Save)
