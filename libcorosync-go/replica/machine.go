@@ -57,10 +57,13 @@ const (
 	Asking               // members are telling what they have
 	Moving               // the state is on its way to those who need it
 	Running
+	Waiting // for nodes that may have a later history; see [Machine.Missing]
 )
 
 // String is the word for listings.
-func (p Phase) String() string { return [...]string{"joining", "comparing", "copying", "running"}[p] }
+func (p Phase) String() string {
+	return [...]string{"joining", "comparing", "copying", "running", "waiting"}[p]
+}
 
 // MaxWaiting bounds the bytes of changes that wait while a state is copied. Members that wait for
 // their answers stay far below it.
@@ -77,9 +80,12 @@ type entry struct {
 	change []byte
 	direct bool   // made without a message
 	place  uint64 // of the message
+
+	index    uint64 // among the events since the last change of the membership
+	protocol int    // under which it is applied
 }
 
-// Machine is the protocol of one member. Use New.
+// Machine is the protocol of one member. Use [NewWith].
 type Machine struct {
 	self  Member
 	state State
@@ -115,11 +121,20 @@ type Machine struct {
 	needs   bool   // this member needs the state
 	served  bool   // clients of this member have had answers
 	failure error
+
+	count  uint64 // events since the last change of the membership
+	flowed int    // and their bytes
+	standing
+	session
+	journal
 }
 
-// New returns a member with an empty state.
+// New returns a member with an empty state that speaks only protocol 1. Under that protocol the last ring with quorum
+// wins even if its state is stale or empty, so overlapping faults can lose acknowledged changes. Prefer [NewWith].
 func New(self Member, state State, host Host) *Machine {
-	return &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
+	m := &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
+	m.retiring = make(map[Member]bool)
+	return m
 }
 
 // Phase tells what the member does.
@@ -150,14 +165,28 @@ func (m *Machine) View(members, left []Member) {
 	m.members = slices.Clone(members)
 	slices.SortFunc(m.members, Member.compare)
 	for _, gone := range left {
-		if gone != m.self && slices.Contains(before, gone) {
-			m.held = append(m.held, entry{kind: kindGone, by: gone})
+		if gone == m.self || !slices.Contains(before, gone) {
+			continue
+		}
+		delete(m.retiring, gone)
+		if m.options.Leases == nil || m.protocol != 2 {
+			m.hold(entry{kind: kindGone, by: gone})
 		}
 	}
+	m.regroup()
+}
+
+// regroup ends the session, and has a round begin.
+func (m *Machine) regroup() {
 	// Those who come now have none of this.
 	for ; m.old < len(m.held); m.old++ {
 		m.stamp = m.stamp.add(&m.held[m.old])
 	}
+	if m.active {
+		m.floor = m.plan.session.Number + (tokenOrigin+m.count)>>tokenBits
+	}
+	m.session, m.count, m.flowed, m.storedIndex, m.told = session{}, 0, 0, 0, 0
+	clear(m.unstored)
 	m.nonce, m.heres, m.saved, m.needs = 0, nil, nil, false
 	if !slices.Contains(m.members, m.self) {
 		m.phase = Outside
@@ -172,8 +201,13 @@ func (m *Machine) View(members, left []Member) {
 
 // Formed tells the number of a new ring. Later rings have higher ones.
 func (m *Machine) Formed(ring uint64) {
-	if ring != m.ring {
-		m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
+	if ring == m.ring {
+		return
+	}
+	m.previous, m.judged = m.ring, false
+	m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
+	if m.plan != nil { // a session belongs to one ring
+		m.regroup()
 	}
 }
 
@@ -183,8 +217,10 @@ func (m *Machine) Freeze() { m.frozen = true }
 
 // Thaw says that this ring has quorum.
 func (m *Machine) Thaw() {
-	m.frozen = false
+	m.frozen, m.judged = false, true
 	m.claim()
+	m.sendReport()
+	m.accept()
 	m.proceed()
 }
 
@@ -199,9 +235,28 @@ func (m *Machine) claim() {
 // goOn takes a message that may have let this history go on.
 func (m *Machine) goOn(place uint64) {
 	m.since = max(m.since, place)
-	if m.quorate && m.phase >= Moving && !m.needs {
-		m.epoch = m.ring
+	if !m.quorate || !m.decided() || m.needs {
+		return
 	}
+	if m.epoch = m.ring; !m.active && (!m.marked.legacy || m.marked.ring != m.ring) {
+		m.recovered = false
+		m.logMark(mark{holds: m.marked.holds, ring: m.ring, legacy: true}, 0)
+	}
+}
+
+// decided says that the members know which history goes on.
+func (m *Machine) decided() bool { return m.phase == Moving || m.phase == Running }
+
+// hold adds an event to the history.
+func (m *Machine) hold(e entry) {
+	m.count++
+	e.index, e.protocol = m.count, max(m.protocol, 1)
+	m.held = append(m.held, e)
+	m.flowed += len(e.change)
+	if m.bytes += len(e.change); m.bytes > MaxWaiting {
+		m.failure = errWaiting
+	}
+	m.logEvent(&e)
 }
 
 // Safe says that all nodes of the ring have the messages up to a place. A change waits for that: if its node was cut off after the
@@ -219,10 +274,7 @@ func (m *Machine) Alone(yes bool) { m.alone = yes }
 // made. That is never during this call.
 func (m *Machine) Propose(client, number uint64, change []byte) {
 	if m.alone && m.under == 0 && len(m.members) == 1 && m.phase == Running && !m.frozen {
-		m.held = append(m.held, entry{
-			kind: kindChange, by: m.self, client: Client{m.self.Node, client}, number: number, change: change, direct: true,
-		})
-		m.bytes += len(change)
+		m.hold(entry{kind: kindChange, by: m.self, client: Client{m.self.Node, client}, number: number, change: change, direct: true})
 		return
 	}
 	m.send(appendBytes(message(kindChange, client, number), change))
@@ -266,11 +318,17 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		m.round(nonce)
 	case kindHere:
 		nonce, h := r.u64(), here{epoch: r.u64(), stamp: Stamp{Events: r.u64(), Digest: r.u64()}}
+		var more *report
+		if m.options.Env != nil && len(r.b) > 0 {
+			more = parseReport(&r, from, h)
+		}
 		if r.bad {
 			return errMessage
 		}
-		if nonce == m.nonce && m.phase == Asking && slices.Contains(m.members, from) {
-			m.heres[from] = h
+		if nonce == m.nonce && m.phase == Asking && m.plan == nil && slices.Contains(m.members, from) {
+			if m.heres[from] = h; more != nil {
+				m.reports[from] = more
+			}
 			m.decide(place)
 		}
 	case kindPart:
@@ -278,7 +336,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		if r.bad {
 			return errMessage
 		}
-		if nonce == m.nonce && m.phase == Moving && from == m.source {
+		if nonce == m.nonce && m.phase == Moving && !m.active && from == m.source {
 			m.part(whole, offset, r.b)
 			m.goOn(place)
 		}
@@ -299,12 +357,11 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		if r.bad {
 			return errMessage
 		}
-		m.held = append(m.held, e)
-		if m.bytes += len(e.change); m.bytes > MaxWaiting {
-			m.failure = errWaiting
-		}
+		m.hold(e)
 	default:
-		return errMessage
+		if err := m.deliverSession(k, from, place, &r); err != nil {
+			return err
+		}
 	}
 	m.proceed()
 	return nil
@@ -317,13 +374,29 @@ func (m *Machine) round(nonce uint64) {
 	}
 	m.nonce = nonce
 	m.heres = make(map[Member]here, len(m.members))
-	m.host.Send(message(kindHere, nonce, m.epoch, m.stamp.Events, m.stamp.Digest))
+	if m.options.Env == nil {
+		m.host.Send(message(kindHere, nonce, m.epoch, m.stamp.Events, m.stamp.Digest))
+		return
+	}
+	m.session = session{owesReport: true, reports: make(map[Member]*report, len(m.members))}
+	m.sendReport()
 }
 
 // decide ends the round when all members have answered.
 func (m *Machine) decide(place uint64) {
 	if len(m.heres) < len(m.members) {
 		return
+	}
+	if len(m.reports) == len(m.members) {
+		m.elect()
+		return
+	}
+	if m.options.Leases != nil && m.protocol == 2 {
+		m.dropDeparted()
+	}
+	m.protocol = 1
+	for i := m.old; i < len(m.held); i++ {
+		m.held[i].protocol = 1
 	}
 	m.winner = longest(m.heres)
 	m.phase = Running
@@ -342,9 +415,10 @@ func (m *Machine) decide(place uint64) {
 // proceed applies what can be applied, and sends what can be sent. It waits until all nodes know that this history goes on. Otherwise one
 // that is cut off could take an older one for the later.
 func (m *Machine) proceed() {
-	if m.frozen || m.failure != nil || m.phase < Moving || !m.quorate || m.since > m.safe {
+	if m.frozen || m.failure != nil || !m.decided() || !m.quorate || m.since > m.safe {
 		return
 	}
+	m.renewed()
 	if m.phase == Running {
 		if m.busy {
 			return // more was proposed, and comes next
@@ -356,7 +430,7 @@ func (m *Machine) proceed() {
 		m.busy = false
 		return
 	}
-	if m.source == m.self && m.saved == nil {
+	if !m.active && m.source == m.self && m.saved == nil {
 		m.apply(m.old)
 		m.save()
 	}
@@ -364,8 +438,12 @@ func (m *Machine) proceed() {
 
 // ready counts the events at the front that may be applied.
 func (m *Machine) ready() int {
+	index, ok := m.committed()
+	if !ok {
+		return 0
+	}
 	for i := range m.held {
-		if m.held[i].place > m.safe {
+		if m.held[i].place > m.safe || i >= m.old && m.held[i].index > index {
 			return i
 		}
 	}
@@ -379,8 +457,10 @@ func (m *Machine) apply(n int) {
 		if i >= m.old {
 			m.stamp = m.stamp.add(e)
 		}
+		m.applying, m.token = e, m.tokenAt(i)
 		m.one(e)
 	}
+	m.applying = nil
 	m.forget(n)
 }
 
@@ -398,7 +478,11 @@ func (m *Machine) forget(n int) {
 func (m *Machine) one(e *entry) {
 	switch {
 	case e.kind == kindChange:
-		m.clients[e.client] = e.by
+		if m.clients[e.client] = e.by; m.active {
+			m.tip = m.plan.session.ID
+		} else if m.replaying != 0 {
+			m.tip = m.replaying
+		}
 		answer := m.state.Change(e.client, e.change)
 		if e.by == m.self {
 			m.served = true

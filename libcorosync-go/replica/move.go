@@ -52,6 +52,19 @@ func (m *Machine) part(whole, offset uint64, b []byte) {
 
 // load puts the winner's history in the place of this member's own.
 func (m *Machine) load() {
+	m.abandon()
+	if err := m.restore(m.saved); err != nil {
+		// Until it exits, this member must not be chosen as the source of a state.
+		m.failure, m.stamp, m.epoch = fmt.Errorf("loading the state: %w", err), Stamp{}, 0
+		return
+	}
+	m.stamp, m.epoch = m.winner.stamp, m.winner.epoch
+	m.lineage, m.tip, m.loggedSession, m.recovered = nil, 0, 0, false
+	m.resetLog(mark{ring: m.epoch, legacy: true})
+}
+
+// abandon drops the events from before the round, and tells the clients that have relied on this history.
+func (m *Machine) abandon() {
 	lost := m.served
 	for i := range m.old {
 		lost = lost || m.held[i].by == m.self
@@ -60,10 +73,4 @@ func (m *Machine) load() {
 	if m.served = false; lost {
 		m.host.Lost()
 	}
-	if err := m.restore(m.saved); err != nil {
-		// Until it exits, this member must not be chosen as the source of a state.
-		m.failure, m.stamp, m.epoch = fmt.Errorf("loading the state: %w", err), Stamp{}, 0
-		return
-	}
-	m.stamp, m.epoch = m.winner.stamp, m.winner.epoch
 }

@@ -15,6 +15,7 @@ type history struct {
 	world *world
 	done  []string // CLIENT: WHAT
 	live  map[string]bool
+	loads int
 }
 
 const gone = "is gone"
@@ -41,6 +42,7 @@ func (h *history) Save() ([]byte, error) { return []byte(strings.Join(h.done, "\
 
 func (h *history) Load(b []byte) error {
 	h.done, h.live = nil, make(map[string]bool)
+	h.loads++
 	for line := range strings.Lines(string(b)) {
 		c, what, _ := strings.Cut(strings.TrimSuffix(line, "\n"), ": ")
 		h.add(c, what)
@@ -59,6 +61,7 @@ type world struct {
 	*replicatest.Cluster
 	clients map[*replicatest.Node]*client
 	number  uint64
+	large   int      // bytes of the occasional large change
 	core    []string // what a majority has agreed on
 	// answered are the changes since then that were answered, and who had them.
 	answered map[string]replicatest.Copies
@@ -100,7 +103,7 @@ func (w *world) act() {
 		p.asked++
 		change := fmt.Sprintf("%d.%d", p.number, p.asked)
 		if x == 2 {
-			change += strings.Repeat("x", 3*replica.PartSize)
+			change += strings.Repeat("x", w.large)
 		}
 		p.open[p.asked] = change
 		n.Machine.Propose(p.number, p.asked, []byte(change))
@@ -131,14 +134,19 @@ func (w *world) look() {
 	w.core = slices.Clone(done)
 }
 
-func simulate(t *testing.T, seed int64) {
+func newWorld(t *testing.T, seed int64) *world {
 	w := &world{clients: make(map[*replicatest.Node]*client), answered: make(map[string]replicatest.Copies)}
 	w.Cluster = replicatest.New(t, seed)
-	w.Answer, w.Leader = w.answer, seed%4 == 0
+	w.Answer, w.Leader, w.large = w.answer, seed%4 == 0, 3*replica.PartSize
 	number := func(n *replicatest.Node) uint64 { return w.clients[n].number }
 	w.OneClient(w.fresh, number, func(n *replicatest.Node) replica.State {
 		return &history{world: w, live: make(map[string]bool)}
 	})
+	return w
+}
+
+func simulate(t *testing.T, seed int64) {
+	w := newWorld(t, seed)
 	w.Start(1 + w.R.Intn(6))
 	w.Run(600, 4, w.act, w.look)
 }

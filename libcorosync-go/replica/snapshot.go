@@ -35,6 +35,11 @@ func (m *Machine) snapshot() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return append(m.envelope(), state...), nil
+}
+
+// envelope encodes the version and the clients.
+func (m *Machine) envelope() []byte {
 	var header []uint64
 	if version := snapshotVersion(m.state); version > 1 {
 		header = append(header, versionMark, version)
@@ -44,11 +49,20 @@ func (m *Machine) snapshot() ([]byte, error) {
 		by := m.clients[c]
 		header = append(header, uint64(by.Node), uint64(by.Process), c.Number)
 	}
-	return append(message(0, header...)[1:], state...), nil
+	return appendNumbers(nil, header...)
 }
 
 // restore is the inverse of snapshot.
 func (m *Machine) restore(snapshot []byte) error {
+	version, state, err := m.openEnvelope(snapshot)
+	if err != nil {
+		return err
+	}
+	return m.loadState(version, state)
+}
+
+// openEnvelope restores the clients, and returns what follows them.
+func (m *Machine) openEnvelope(snapshot []byte) (version uint64, state []byte, err error) {
 	r := reader{b: snapshot}
 	version, count := uint64(1), r.u64()
 	if count == versionMark {
@@ -56,24 +70,29 @@ func (m *Machine) restore(snapshot []byte) error {
 	}
 	own := snapshotVersion(m.state)
 	if version > own {
-		return fmt.Errorf("the snapshot has version %d, and this executable reads up to version %d", version, own)
+		return 0, nil, fmt.Errorf("the snapshot has version %d, and this executable reads up to version %d", version, own)
 	}
 	clear(m.clients)
 	for ; count > 0 && !r.bad; count-- {
 		node, process, number := r.u64(), r.u64(), r.u64()
 		c := Client{Node: uint32(node), Number: number}
 		if _, duplicate := m.clients[c]; duplicate || max(node, process) > math.MaxUint32 {
-			return errClientTable
+			return 0, nil, errClientTable
 		}
 		m.clients[c] = Member{Node: c.Node, Process: uint32(process)}
 	}
 	if r.bad || version == 0 {
-		return errClientTable
+		return 0, nil, errClientTable
 	}
+	return version, r.b, nil
+}
+
+func (m *Machine) loadState(version uint64, state []byte) error {
+	own := snapshotVersion(m.state)
 	if version == own {
-		return m.state.Load(r.b)
+		return m.state.Load(state)
 	}
-	migrated, err := m.state.(Versioned).Migrate(version, r.b)
+	migrated, err := m.state.(Versioned).Migrate(version, state)
 	if err != nil {
 		return fmt.Errorf("migrating the snapshot from version %d to %d: %w", version, own, err)
 	}

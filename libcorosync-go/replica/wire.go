@@ -16,6 +16,16 @@ const (
 	kindGone                   // client
 	kindAdopt                  // client
 	kindQuorum                 // ring
+
+	// Protocol 2. Each begins with the nonce of the round.
+	kindAccept    // heartbeat
+	kindChunk     // 1 for the last one, bytes of an image
+	kindConfirm   // index of an event
+	kindRetry     // begins another round
+	kindRetire    // the sender is about to exit
+	kindHeartbeat // time of sending, duration of the lease
+	kindExpire    // member, client
+	kindResume    // unknown leases have ended
 )
 
 // PartSize is how much of a saved state travels in one message.

@@ -24,11 +24,23 @@ type Cluster struct {
 	Fail func(text string)
 	// Leader gives quorum to the part with the first node, which never dies. Otherwise a majority has it.
 	Leader bool
+	// TwoNode gives quorum to every part, as two_node does without fencing. Diverged, optional, gets what is set aside then.
+	TwoNode  bool
+	Diverged func(n *Node, snapshot []byte)
+	// Overlap lets any processes die at any time, also all at once. Otherwise a majority keeps what was agreed on.
+	Overlap bool
+	// Durable and Ephemeral are as in replica.Options.
+	Durable, Ephemeral bool
+	// Runs, optional, selects the nodes that have the service. The others only vote.
+	Runs func(n *Node) bool
+	// Protocol1, optional, says whether a process that starts is of release 06049e7.
+	Protocol1 func(n *Node) bool
 
 	Nodes []*Node
 	parts [][]*Node // each with its own ring
 	next  uint32    // process
-	text  []string  // what has happened
+	steps int
+	text  []string // what has happened
 	// core had all that was agreed on when the cluster was last at rest. While a majority of it lives, nothing may be lost.
 	core map[*Node]replica.Member
 }
@@ -48,8 +60,10 @@ type Node struct {
 	self  replica.Member
 	queue [][]byte
 	seen  []replica.Member
-	ring  uint64 // the highest number it has seen
-	place uint64 // of the last message
+	ring  uint64   // the highest number it has seen
+	place uint64   // of the last message
+	nodes []uint32 // of the ring
+	disk  disk
 }
 
 // host is what a machine sees.
@@ -113,6 +127,8 @@ func (c *Cluster) Start(n int) {
 	for i := range n {
 		node := &Node{ID: uint32(i + 1), c: c}
 		c.Nodes = append(c.Nodes, node)
+	}
+	for _, node := range c.Nodes {
 		c.start(node)
 	}
 	c.parts = [][]*Node{slices.Clone(c.Nodes)}
@@ -121,11 +137,16 @@ func (c *Cluster) Start(n int) {
 }
 
 func (c *Cluster) start(n *Node) {
+	if c.Runs != nil && !c.Runs(n) {
+		return
+	}
 	c.next++
 	n.self = replica.Member{Node: n.ID, Process: c.next}
 	n.queue, n.seen = nil, nil
 	n.State = c.New(n)
-	n.Machine = replica.New(n.self, n.State, host{n})
+	n.Machine = c.newMachine(n)
+	c.Say("%v starts", n.self)
+	n.Machine.Nodes(n.nodes, ids(c.Nodes))
 	n.Machine.Formed(n.ring)
 }
 
@@ -144,8 +165,13 @@ func (c *Cluster) reform(p []*Node, back ...replica.Member) {
 	for _, n := range p {
 		highest = max(highest, n.ring)
 	}
+	if c.Overlap && c.R.Intn(10) == 0 {
+		highest += 4 // a ring that was never installed
+	}
+	c.Say("ring %d of %v", highest+4, ids(p))
 	for _, n := range p {
-		if n.ring = highest + 4; n.Machine != nil {
+		if n.ring, n.nodes = highest+4, ids(p); n.Machine != nil {
+			n.Machine.Nodes(n.nodes, ids(c.Nodes))
 			n.Machine.Formed(n.ring)
 		}
 	}
@@ -180,19 +206,23 @@ func (c *Cluster) part(n *Node) []*Node {
 }
 
 // Quorate says whether a node is in a part that may act.
-func (c *Cluster) Quorate(n *Node) bool { return c.quorate(c.part(n)) }
+func (c *Cluster) Quorate(n *Node) bool { return c.quorate(c.part(n)) && !waits(c.part(n)) }
 
 func (c *Cluster) quorate(p []*Node) bool {
 	if c.Leader {
 		return slices.Contains(p, c.Nodes[0])
 	}
-	return len(p) > len(c.Nodes)/2
+	return c.TwoNode || len(p) > len(c.Nodes)/2
 }
 
 func (c *Cluster) thaw(n *Node) {
-	if n.Machine != nil && c.Quorate(n) {
+	switch {
+	case n.Machine == nil:
+	case c.quorate(c.part(n)):
 		n.Machine.Alone(len(c.part(n)) == 1)
 		n.Machine.Thaw()
+	default:
+		n.Machine.Deny()
 	}
 }
 
@@ -275,6 +305,9 @@ func (c *Cluster) Live(list Copies) bool {
 
 // mayDie says whether enough others have all that was agreed on.
 func (c *Cluster) mayDie(n *Node) bool {
+	if c.Overlap {
+		return true
+	}
 	if c.Leader {
 		return n != c.Nodes[0]
 	}
@@ -293,6 +326,14 @@ func (c *Cluster) Step() {
 	i := c.R.Intn(len(c.parts))
 	p := c.parts[i]
 	n := p[c.R.Intn(len(p))]
+	c.steps++
+	c.write(n)
+	if c.Overlap && c.R.Intn(2) == 0 {
+		if c.overlap(p, n); c.R.Intn(8) > 0 {
+			c.deliver(c.part(n), c.part(n))
+		}
+		return
+	}
 	switch x := c.R.Intn(200); {
 	case x < 130:
 		c.deliver(p, p)
@@ -305,11 +346,8 @@ func (c *Cluster) Step() {
 	case x < 192:
 		if n.Machine == nil {
 			c.start(n)
-			c.Say("%v starts", n.self)
 		} else if c.mayDie(n) {
-			c.Say("%v dies", n.self)
-			n.Machine = nil
-			c.Died(n)
+			c.crash(n)
 		}
 		c.view(p)
 	case x < 195 && len(p) > 1:
@@ -369,9 +407,9 @@ func (c *Cluster) Rest() (safe []*Node) {
 		for _, n := range p {
 			c.thaw(n)
 		}
-		for c.deliver(p, p) || c.safe(p) {
+		for c.deliver(p, p) || c.safe(p) || c.flush(p) {
 		}
-		if !c.quorate(p) {
+		if !c.quorate(p) || waits(p) && len(members(p)) < len(c.Nodes) {
 			continue
 		}
 		var first []byte
@@ -396,7 +434,7 @@ func (c *Cluster) Rest() (safe []*Node) {
 			}
 			core[n] = n.self
 		}
-		if c.Leader || len(core) > len(c.Nodes)/2 {
+		if c.Leader && len(core) > 0 || len(core) > len(c.Nodes)/2 {
 			c.core = core
 			safe = slices.DeleteFunc(slices.Clone(p), func(n *Node) bool { return n.Machine == nil })
 		}

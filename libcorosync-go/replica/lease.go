@@ -1,0 +1,72 @@
+package replica
+
+import (
+	"iter"
+	"maps"
+	"slices"
+)
+
+// Renew sends a heartbeat, if this member is in a primary.
+func (m *Machine) Renew() {
+	if m.active {
+		m.sendHeartbeat(kindHeartbeat)
+	}
+}
+
+// Clients lists the clients that the state knows, each with its member.
+func (m *Machine) Clients() iter.Seq2[Client, Member] { return maps.All(m.clients) }
+
+// Expire removes a client whose member has departed. The host calls it once that member's lease has ended.
+func (m *Machine) Expire(c Client) {
+	if by, known := m.clients[c]; known && m.active {
+		m.host.Send(message(kindExpire, m.nonce, uint64(by.Node), uint64(by.Process), c.Number))
+	}
+}
+
+// UnknownLeases reports whether the primary waits for [Machine.Resume].
+func (m *Machine) UnknownLeases() bool { return m.active && m.unknownLeases }
+
+// Resume says that all leases which the primary does not know have ended.
+func (m *Machine) Resume() { m.host.Send(message(kindResume, m.nonce)) }
+
+func (m *Machine) sendHeartbeat(k kind) {
+	var beat Heartbeat
+	if m.options.Leases != nil {
+		beat = m.options.Leases.Heartbeat()
+	}
+	m.host.Send(message(k, m.nonce, uint64(beat.Sent), uint64(beat.Duration)))
+}
+
+func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64) {
+	if m.options.Leases == nil {
+		return
+	}
+	m.options.Leases.Heard(from, beat.Duration)
+	if from == m.self && current && beat.Duration > 0 {
+		m.beat, m.beatPlace = beat, place
+	}
+}
+
+// renewed reports this member's heartbeat once it is safe.
+func (m *Machine) renewed() {
+	if beat := m.beat; m.active && beat.Duration > 0 && m.beatPlace <= m.safe {
+		m.beat = Heartbeat{}
+		m.options.Leases.Renewed(beat)
+	}
+}
+
+// dropDeparted removes the clients of departed members when the group falls back to protocol 1, which cannot expire
+// them. All members with this history do the same after they have told its stamp, so the events are not part of it.
+func (m *Machine) dropDeparted() {
+	owners := slices.Collect(maps.Values(m.clients))
+	for _, e := range m.held[:m.old] {
+		owners = append(owners, e.by)
+	}
+	slices.SortFunc(owners, Member.compare)
+	for _, by := range slices.Compact(owners) {
+		if !slices.Contains(m.members, by) {
+			m.held = slices.Insert(m.held, m.old, entry{kind: kindGone, by: by, protocol: 1})
+			m.old++
+		}
+	}
+}

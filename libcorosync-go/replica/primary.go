@@ -1,0 +1,208 @@
+package replica
+
+import (
+	"cmp"
+	"slices"
+)
+
+// This file is the primary-component rule: a pure function of the reports of one round, so all members reach the same
+// result. docs/replication.md explains it, and model/primary.pml checks it.
+
+const (
+	// ringStep is the least by which a ring's number exceeds that of every earlier ring of its nodes.
+	ringStep = 4
+	// forceLead lets a forced primary win against one that the missing nodes have continued.
+	forceLead = 1 << 16
+)
+
+// plan is the result of a round.
+type plan struct {
+	// missing are the nodes that the service waits for. If there are any, the other fields are not set.
+	missing []uint32
+
+	session Session
+	record  Record // what the members know together
+	winner  here
+	outcome Outcome
+}
+
+// election has the reports of a round, in the order of the members.
+type election struct {
+	reports   []*report
+	ring      uint64
+	ringNodes []uint32
+
+	present    []uint32 // nodes with a member
+	configured []uint32 // nil if a member does not know the nodelist
+	known      Record   // the latest established session, and all attempts after it
+}
+
+func newElection(reports []*report, ringNodes []uint32) *election {
+	e := &election{reports: reports, ring: reports[0].ring, ringNodes: ringNodes}
+	for _, r := range reports {
+		e.present = union(e.present, []uint32{r.member.Node})
+		e.configured = union(e.configured, r.configured)
+		e.known.Holders = union(e.known.Holders, r.record.Holders)
+		e.known.Durable = e.known.Durable || r.record.Durable || r.is(flagDurable)
+		if r.record.Last.Number > e.known.Last.Number {
+			e.known.Last = r.record.Last
+		}
+	}
+	if e.any(func(r *report) bool { return len(r.configured) == 0 }) {
+		e.configured = nil
+	}
+	for _, r := range reports {
+		for _, s := range r.record.Attempts {
+			if s.Number > e.known.Last.Number && !e.known.has(s) {
+				e.known.Attempts = append(e.known.Attempts, s)
+			}
+		}
+	}
+	return e
+}
+
+func (e *election) any(f func(*report) bool) bool { return slices.ContainsFunc(e.reports, f) }
+
+// nodes returns those that have a member for which f holds.
+func (e *election) nodes(f func(*report) bool) (nodes []uint32) {
+	for _, r := range e.reports {
+		if f(r) {
+			nodes = append(nodes, r.member.Node)
+		}
+	}
+	return slices.Compact(nodes)
+}
+
+// absent returns those of the nodes that have no member and are still in the nodelist.
+func (e *election) absent(nodes []uint32) []uint32 {
+	return slices.DeleteFunc(without(nodes, e.present), func(n uint32) bool {
+		return e.configured != nil && !slices.Contains(e.configured, n)
+	})
+}
+
+// decide applies the rule for a state that outlives its clients.
+func (e *election) decide(id uint64) plan {
+	best := e.latest()
+	p := plan{winner: best.here, record: e.known}
+	if legacy := e.longest(); e.any(func(r *report) bool {
+		return r.stamp == legacy.stamp && r.is(flagLegacy) && r.epoch >= e.known.Last.Ring
+	}) {
+		p.winner = legacy // protocol 1 keeps no records
+		return e.complete(p, id)
+	}
+	sessions := append([]Session{e.known.Last}, e.known.Attempts...)
+	for _, s := range sessions {
+		if s.Number == 0 || e.succeeds(s) {
+			continue
+		}
+		absent := e.absent(s.Voters)
+		if len(absent) == 0 && s.ID == e.known.Last.ID { // a voter has lost its record, and may have gone on with any node
+			absent = without(e.configured, e.ringNodes)
+		}
+		p.missing = union(p.missing, absent)
+	}
+	if slices.ContainsFunc(sessions, e.lacks) {
+		holders := e.absent(e.known.Holders)
+		if !e.known.Durable { // without a process, a node has no copy
+			holders = without(holders, e.ringNodes)
+		}
+		p.missing = union(p.missing, holders)
+		p.outcome.Lost = e.lacks(e.known.Last)
+		p.outcome.Empty = best.stamp == Stamp{}
+	}
+	if len(p.missing) > 0 {
+		if !e.any(func(r *report) bool { return r.is(flagForce) }) {
+			return plan{missing: p.missing}
+		}
+		p.missing, p.outcome = nil, Outcome{Forced: true}
+	}
+	if p.outcome.Forced || p.outcome.Lost { // no other copy counts any longer
+		p.record.Holders = nil
+		p.record.Durable = e.any(func(r *report) bool { return r.is(flagDurable) })
+	}
+	return e.complete(p, id)
+}
+
+// complete adds the new session to a plan.
+func (e *election) complete(p plan, id uint64) plan {
+	p.session = Session{Number: e.known.Highest(), ID: id, Ring: e.ring, Voters: e.present}
+	for _, r := range e.reports {
+		p.session.Number = max(p.session.Number, r.holds, r.floor)
+	}
+	if p.session.Number++; p.outcome.Forced {
+		p.session.Number += forceLead
+	}
+	// An even number of voters keeps a node that is down as one more. So any two of three nodes can go on.
+	away := e.absent(p.record.Holders)
+	if down := without(away, e.ringNodes); len(e.present)%2 == 0 && len(down) > 0 {
+		p.session.Voters = union(e.present, down[:1])
+	}
+	p.record.Holders = union(away, e.present)
+	return p
+}
+
+// succeeds reports whether no other partition can have followed session s without a member of this one.
+func (e *election) succeeds(s Session) bool {
+	// A node that has lost its record has forgotten how it voted.
+	votes := e.nodes(func(r *report) bool { return r.record.Highest() > 0 && slices.Contains(s.Voters, r.member.Node) })
+	if 2*len(votes) != len(s.Voters) {
+		return 2*len(votes) > len(s.Voters)
+	}
+	heirs := e.nodes(func(r *report) bool {
+		return r.first != 0 && r.first <= s.Number && r.record.has(s) && (r.ring == s.Ring || r.previous == s.Ring)
+	})
+	return len(without(votes, heirs)) == 0 && e.follows(s.Ring, heirs)
+}
+
+// lacks reports whether changes may have been acknowledged in session s that no member has.
+func (e *election) lacks(s Session) bool {
+	return !e.any(func(r *report) bool { return r.holds >= s.Number || slices.Contains(r.vouched, s.ID) })
+}
+
+// follows reports whether no ring with quorum can lie between an earlier ring and this one. The witnesses saw none.
+func (e *election) follows(ring uint64, witnesses []uint32) bool {
+	return e.ring < ring+2*ringStep || len(without(e.ringNodes, witnesses)) == 0
+}
+
+// latest returns a member with the latest history. Among equally late ones it prefers those that cost the fewest clients.
+func (e *election) latest() *report {
+	live := func(r *report) int {
+		return len(e.nodes(func(o *report) bool { return o.stamp == r.stamp && !o.is(flagRecovered) }))
+	}
+	return slices.MaxFunc(e.reports, func(a, b *report) int {
+		if a.holds != b.holds || a.stamp == b.stamp {
+			return cmp.Compare(a.holds, b.holds)
+		}
+		return cmp.Or(cmp.Compare(live(a), live(b)), cmp.Compare(a.stamp.Events, b.stamp.Events),
+			cmp.Compare(a.stamp.Digest, b.stamp.Digest))
+	})
+}
+
+// longest returns the history that wins under protocol 1.
+func (e *election) longest() here {
+	heres := make(map[Member]here, len(e.reports))
+	for _, r := range e.reports {
+		heres[r.member] = r.here
+	}
+	return longest(heres)
+}
+
+// decideEphemeral never waits for a node. It finds out whether the winning history knows all leases instead.
+func (e *election) decideEphemeral(id uint64) plan {
+	p := e.complete(plan{winner: e.longest()}, id)
+	p.record = Record{}
+	wins := func(r *report) bool { return r.stamp == p.winner.stamp }
+	informed := e.any(func(w *report) bool {
+		if !wins(w) || w.is(flagLegacy) || w.established == 0 {
+			return wins(w) && w.is(flagLegacy)
+		}
+		witnesses := e.nodes(func(r *report) bool { return r.ring == w.established || r.previous == w.established })
+		return slices.Contains(witnesses, w.member.Node) &&
+			(e.follows(w.established, witnesses) || e.configured != nil && 2*len(witnesses) > len(e.configured))
+	})
+	pending := e.any(func(r *report) bool { return wins(r) && r.is(flagUnknownLeases) })
+	p.outcome.Outsiders = e.configured == nil || len(without(e.configured, e.ringNodes)) > 0
+	rivals := e.any(func(r *report) bool { return !wins(r) && r.established != 0 })
+	p.outcome.UnknownLeases = (!informed || pending) && (p.outcome.Outsiders || rivals)
+	return p
+}

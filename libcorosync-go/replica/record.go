@@ -1,0 +1,57 @@
+package replica
+
+import "slices"
+
+// Session is one period in which a fixed set of members is the primary, or an attempt to begin one.
+type Session struct {
+	// Number is higher than that of every session that its members knew.
+	Number uint64 `json:"number"`
+	// ID is unique. Attempts in different partitions may have the same number.
+	ID   uint64 `json:"id"`
+	Ring uint64 `json:"ring"`
+	// Voters are the nodes that decide on the next session, in ascending order.
+	Voters []uint32 `json:"voters"`
+}
+
+// Record is what a node must remember across crashes, whether or not the state is durable.
+type Record struct {
+	// Last is the latest session that the node knows to have been established.
+	Last Session `json:"last"`
+	// Attempts are the sessions that it has accepted since. Other members may have seen them established.
+	Attempts []Session `json:"attempts"`
+	// Holders are the nodes that may have a copy of the state. Durable says that one may be on disk.
+	Holders []uint32 `json:"holders"`
+	Durable bool     `json:"durable"`
+}
+
+// Highest returns the highest session number in the record, and 0 for a blank one.
+func (r Record) Highest() uint64 {
+	highest := r.Last.Number
+	for _, s := range r.Attempts {
+		highest = max(highest, s.Number)
+	}
+	return highest
+}
+
+func (r Record) has(s Session) bool {
+	return r.Last.ID == s.ID || slices.ContainsFunc(r.Attempts, func(a Session) bool { return a.ID == s.ID })
+}
+
+// attempt adds s. It replaces an earlier attempt with the same voters, which keeps the list short.
+func (r Record) attempt(s Session) Record {
+	same := func(a Session) bool { return slices.Equal(a.Voters, s.Voters) }
+	r.Attempts = append(slices.DeleteFunc(slices.Clone(r.Attempts), same), s)
+	return r
+}
+
+// union returns the nodes of all lists in ascending order.
+func union(lists ...[]uint32) []uint32 {
+	all := slices.Concat(lists...)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// without returns the nodes that are not in remove.
+func without(nodes, remove []uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n uint32) bool { return slices.Contains(remove, n) })
+}

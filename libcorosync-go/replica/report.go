@@ -1,0 +1,104 @@
+package replica
+
+import "encoding/binary"
+
+// report is what a member of protocol 2 tells in a round. It follows the fields of protocol 1, which ignores it.
+type report struct {
+	here
+	member Member
+	flags  reportFlags
+	// ring is the present one. previous is the one before, unless the present one began without quorum.
+	ring, previous uint64
+	// holds is the latest established session of which the member has all acknowledged changes. vouched are the IDs of
+	// the sessions that it has accepted since, as a holder. It knows that nothing was acknowledged in these.
+	holds   uint64
+	vouched []uint64
+	// first is the first session that this process accepted, and established the ring of the last one that it saw established.
+	first, established uint64
+	// floor is a number that the next session must exceed, so that fencing tokens increase.
+	floor      uint64
+	configured []uint32
+	record     Record
+}
+
+type reportFlags uint64
+
+const (
+	flagDurable       reportFlags = 1 << iota
+	flagRecovered                 // the state is from disk, so it has no live clients
+	flagLegacy                    // the history last went on under protocol 1
+	flagForce                     // an administrator overrides the rule
+	flagRetiring                  // the process is about to exit
+	flagUnknownLeases             // see Outcome
+)
+
+func flagIf(condition bool, f reportFlags) reportFlags {
+	if condition {
+		return f
+	}
+	return 0
+}
+
+func (r *report) is(f reportFlags) bool { return r.flags&f != 0 }
+
+// append encodes the part of protocol 2. Later protocols may add fields behind it.
+func (r *report) append(b []byte) []byte {
+	b = appendNumbers(b, uint64(r.flags), r.ring, r.previous, r.holds, r.first, r.established, r.floor)
+	b = appendList(appendList(b, r.vouched), r.configured)
+	b = appendList(b, r.record.Holders)
+	b = appendNumbers(b, uint64(flagIf(r.record.Durable, flagDurable)), uint64(len(r.record.Attempts)))
+	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
+		b = appendList(appendNumbers(b, s.Number, s.ID, s.Ring), s.Voters)
+	}
+	return b
+}
+
+func parseReport(in *reader, from Member, h here) *report {
+	r := &report{
+		here: h, member: from, flags: reportFlags(in.u64()), ring: in.u64(), previous: in.u64(), holds: in.u64(),
+		first: in.u64(), established: in.u64(), floor: in.u64(), vouched: readList[uint64](in), configured: readList[uint32](in),
+	}
+	r.record.Holders, r.record.Durable = readList[uint32](in), in.u64() != 0
+	attempts := in.count()
+	r.record.Last = readSession(in)
+	for range attempts {
+		r.record.Attempts = append(r.record.Attempts, readSession(in))
+	}
+	return r
+}
+
+func readSession(in *reader) Session {
+	return Session{Number: in.u64(), ID: in.u64(), Ring: in.u64(), Voters: readList[uint32](in)}
+}
+
+func appendNumbers(b []byte, numbers ...uint64) []byte {
+	for _, n := range numbers {
+		b = binary.LittleEndian.AppendUint64(b, n)
+	}
+	return b
+}
+
+func appendList[T uint32 | uint64](b []byte, list []T) []byte {
+	b = appendNumbers(b, uint64(len(list)))
+	for _, n := range list {
+		b = appendNumbers(b, uint64(n))
+	}
+	return b
+}
+
+func readList[T uint32 | uint64](in *reader) (list []T) {
+	for range in.count() {
+		list = append(list, T(in.u64()))
+	}
+	return list
+}
+
+// count reads the number of the items that follow, each of at least 8 bytes.
+func (r *reader) count() int {
+	n := r.u64()
+	if n > uint64(len(r.b))/8 {
+		r.b, r.bad = nil, true
+		return 0
+	}
+	return int(n)
+}
