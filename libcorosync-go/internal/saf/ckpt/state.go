@@ -29,6 +29,8 @@ type Section struct {
 	Data    []byte
 	Expires int64
 	Updated int64
+
+	shared bool // a snapshot may still read Data
 }
 
 // Checkpoint is one of them. Others than the state only read it.
@@ -305,10 +307,10 @@ func (s *State) section(c *Checkpoint, r Request) Answer {
 			return Answer{Error: cserr.NoResources}
 		}
 		more := int(end) - len(x.Data)
-		if more > 0 {
-			if s.bytes+more > MaxBytes {
-				return Answer{Error: cserr.NoResources}
-			}
+		if more > 0 && s.bytes+more > MaxBytes {
+			return Answer{Error: cserr.NoResources}
+		}
+		if x.own(true); more > 0 {
 			x.Data = append(x.Data, make([]byte, more)...)
 			s.bytes += more
 		}
@@ -323,6 +325,7 @@ func (s *State) section(c *Checkpoint, r Request) Answer {
 			return Answer{Error: cserr.NoResources}
 		}
 		s.bytes += more
+		x.own(false)
 		x.Data = append(x.Data[:0], r.Data...)
 		x.Updated = r.Now
 	default:
@@ -372,65 +375,13 @@ func (s *State) create(c *Checkpoint, r Request) Answer {
 
 // Gone closes all that a client has open. It implements replica.State.
 func (s *State) Gone(by replica.Client) {
-	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
-		if c := s.ids[id]; c.by[by] > 0 {
+	for _, c := range s.ids { // the order has no effect
+		if c.by[by] > 0 {
 			c.Opens -= c.by[by]
 			delete(c.by, by)
 			s.idle(c, 0)
 		}
 	}
-}
-
-// Save implements replica.State.
-func (s *State) Save() ([]byte, error) {
-	w := make(pack.Writer, 0, s.bytes)
-	w.Uint(uint64(s.last), uint64(s.due), uint64(len(s.ids)))
-	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
-		c := s.ids[id]
-		w.Uint(uint64(id), uint64(c.until), c.last)
-		w.Bytes([]byte(c.Name))
-		c.Attributes.append(&w)
-		w.Bool(c.Active)
-		w.Bool(c.unlinked)
-		w.Uint(uint64(len(c.by)))
-		for _, by := range slices.SortedFunc(maps.Keys(c.by), replica.Client.Compare) {
-			w.Uint(uint64(by.Node), by.Number, uint64(c.by[by]))
-		}
-		w.Uint(uint64(len(c.Sections)))
-		for _, name := range slices.Sorted(maps.Keys(c.Sections)) {
-			x := c.Sections[name]
-			w.Bytes([]byte(name))
-			w.Uint(uint64(x.Expires), uint64(x.Updated))
-			w.Bytes(x.Data)
-		}
-	}
-	return w, nil
-}
-
-// Load implements replica.State.
-func (s *State) Load(saved []byte) error {
-	s.clear()
-	in := pack.Read(saved)
-	s.last, s.due = uint32(in.Uint()), int64(in.Uint())
-	for range in.Count() {
-		c := &Checkpoint{ID: uint32(in.Uint()), until: int64(in.Uint()), last: in.Uint(), Name: string(in.Bytes())}
-		c.Attributes, c.Active, c.unlinked = parseAttributes(in), in.Bool(), in.Bool()
-		c.by, c.Sections = make(map[replica.Client]int), make(map[string]*Section)
-		for range in.Count() {
-			by := replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}
-			c.by[by] = int(in.Uint())
-			c.Opens += c.by[by]
-		}
-		for range in.Count() {
-			name := string(in.Bytes())
-			c.Sections[name] = &Section{Expires: int64(in.Uint()), Updated: int64(in.Uint()), Data: slices.Clone(in.Bytes())}
-		}
-		if s.ids[c.ID] = c; !c.unlinked {
-			s.names[c.Name] = c
-		}
-		s.bytes += c.cost()
-	}
-	return in.Verify(saved, s.invariants, s.Save)
 }
 
 // Ask lists the checkpoints: name, how often each is open, sections, and bytes.
