@@ -73,7 +73,7 @@ func (c *Local) Client() Client { return Client{Node: c.server.self.Node, Number
 // Change has all nodes make a change, and returns its number.
 func (c *Local) Change(change []byte) (number uint64, err error) {
 	if c.server.refuses() {
-		return 0, ErrNoQuorum
+		return 0, c.server.refusal()
 	}
 	return c.Send(change), nil
 }
@@ -97,6 +97,9 @@ func (c *Local) Leave() {
 
 // lost is called for each client when the history of this node is not the one that goes on.
 func (c *Local) lost() {
+	if c.server.Leases && c.server.machine.Protocol() > 1 {
+		c.Part() // it leaves the state after LeaseGrace
+	}
 	c.Leave() // its last changes may still be on their way
 	c.begin()
 	if c.Lost != nil {
@@ -110,7 +113,8 @@ type Cluster struct {
 	Self uint32
 	// Nodes are those of the ring, Members those that have this service.
 	Nodes, Members []uint32
-	// Ring is the number of the ring, 0 while one is formed. Quorum says that changes are made.
+	// Ring is the number of the ring, 0 while one is formed. Quorum says that changes are made: the ring has quorum, and
+	// the service is not waiting for a node.
 	Ring   uint64
 	Quorum bool
 }

@@ -33,6 +33,9 @@ type Client = replica.Client
 // Versioned is implemented by a [Service] whose snapshot format has changed.
 type Versioned = replica.Versioned
 
+// Streamer is implemented by a [Service] whose state is too large to copy at once.
+type Streamer = replica.Streamer
+
 // Service is a state that all nodes keep equal. Its methods are called one at a time.
 //
 // Change, Gone and Load depend on nothing but their arguments and the state: no clock, no randomness,
@@ -61,6 +64,18 @@ type Server struct {
 	// [Cluster] has changed. Both are called as the methods of the service are.
 	Ready, Changed func()
 
+	// Durable keeps the state on disk, as "durable: yes" in the service's section of corosync.conf does.
+	Durable bool
+	// StateDir takes the place of $STATE_DIRECTORY, or else of the daemon's state directory.
+	StateDir string
+	// Ephemeral is for a state that dies with its clients. Such a service never waits for a node, and is never durable.
+	Ephemeral bool
+	// Leases implies Ephemeral. The clients of a member that has departed are Gone only after its [Server.Lease] has ended.
+	// Renewed, optional, is called when that has changed. Revoked, optional, is called when it has ended: the owners on this
+	// node must then be stopped within [LeaseGrace]. Both are called as the methods of the service are.
+	Leases           bool
+	Renewed, Revoked func()
+
 	// Several members in one process are told apart by process, and share a listener. For tests.
 	process  uint32
 	listener net.Listener
@@ -82,6 +97,17 @@ type Server struct {
 	quorate     bool
 	free        bool  // there is always quorum
 	failure     error // why the server is exiting
+
+	denied             uint64 // the last ring that has been without quorum
+	configured         []uint32
+	progress           sync.Cond // of the machine
+	waiting            bool      // when Changed was called last
+	retiring, stopped  bool
+	suspected, problem string // see reportHealth
+	diverged           string // file with the last history that was set aside
+	storage            *storage
+	lease              lease
+	notices            *notify.Queue
 
 	window window
 	out    *outbox.Queue
@@ -119,7 +145,8 @@ func (s *Server) run(ctx context.Context) error {
 		s.process = uint32(os.Getpid())
 	}
 	s.window.init()
-	s.out = outbox.New()
+	s.out, s.notices, s.progress.L = outbox.New(), notify.NewQueue(s.Name), &s.mu
+	defer s.notices.Close()
 
 	group, votes, err := s.connect(ctx)
 	if err != nil {
@@ -132,13 +159,27 @@ func (s *Server) run(ctx context.Context) error {
 		return err
 	}
 	s.self = replica.Member{Node: node, Process: s.process}
-	s.machine = replica.New(s.self, s.Service, host{s})
-	s.machine.Freeze()
+	config, err := dialSettings(ctx)
+	if err != nil {
+		return fmt.Errorf("component %s: %w", s.Name, err)
+	}
+	defer config.keys.Close()
+	if err := s.open(ctx, config); err != nil {
+		return fmt.Errorf("component %s: %w", s.Name, err)
+	}
+	s.configure(ctx, config)
 	defer s.endSessions()
 
 	// The member lives on while its clients move to another one.
 	life, end := context.WithCancelCause(context.WithoutCancel(ctx))
+	var background sync.WaitGroup
+	defer background.Wait()
 	defer end(nil)
+	if s.storage.Log != nil {
+		background.Go(func() { end(s.runLog(life)) })
+	}
+	background.Go(func() { s.monitor(life) })
+	go s.followSettings(life, config)
 	go func() { end(fmt.Errorf("component %s: the daemon has ended: %w", s.Name, group.Run(life))) }()
 	go func() { end(fmt.Errorf("component %s: the daemon has ended: %w", s.Name, votes.Run(life))) }()
 	if err := errors.Join(votes.TrackStart(ctx, quorum.TrackChanges), s.join(ctx, group)); err != nil {
@@ -167,8 +208,12 @@ func (s *Server) run(ctx context.Context) error {
 	case <-life.Done():
 		return context.Cause(life)
 	case <-ctx.Done():
-		listener.Close()
-		s.move()
+		replaced := false
+		if s.Do(func() { replaced = s.Beside() }); replaced {
+			listener.Close()
+			s.move()
+		}
+		s.handOver(life)
 		return nil
 	}
 }
@@ -267,6 +312,7 @@ func (s *Server) formed(ring cpg.RingID, nodes []uint32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ring, s.nodes = ring.Seq, slices.Clone(nodes)
+	s.tellNodes()
 	s.machine.Formed(ring.Seq)
 	s.judge()
 }
@@ -275,12 +321,17 @@ func (s *Server) formed(ring cpg.RingID, nodes []uint32) {
 func (s *Server) vote(quorate bool, ring uint64, _ []uint32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.quorate, s.voted = quorate, ring
+	if s.quorate, s.voted = quorate, ring; !quorate {
+		s.denied = ring
+	}
 	s.judge()
 }
 
 // judge decides whether changes are made.
 func (s *Server) judge() {
+	if s.ring != 0 && s.denied == s.ring && !s.free {
+		s.machine.Deny()
+	}
 	if s.ring != 0 && (s.free || s.quorate && s.voted == s.ring) {
 		s.machine.Alone(len(s.nodes) == 1)
 		s.machine.Thaw()
@@ -292,18 +343,32 @@ func (s *Server) judge() {
 }
 
 func (s *Server) notice() {
+	s.waiting = s.machine.Phase() == replica.Waiting
 	if s.Changed != nil {
 		s.Changed()
 		s.machine.Proceed()
 	}
 }
 
-// refuses says that there is no quorum, and that this is not the short time in which a ring forms.
-func (s *Server) refuses() bool { return !s.free && !s.quorate }
+// refuses says that there is no quorum or that the service waits for a node. It is false while a ring forms.
+func (s *Server) refuses() bool { return !s.free && !s.quorate || s.machine.Phase() == replica.Waiting }
 
 // settle is called after each input of the machine. Clients may come once there is the state, and
 // word of the quorum: without that the first changes would be refused.
 func (s *Server) settle() {
+	if s.waiting != (s.machine.Phase() == replica.Waiting) {
+		s.notice()
+	}
+	if s.Leases {
+		s.lease.settle()
+	}
+	if s.empty != nil {
+		s.releaseAdopted()
+	}
+	if s.storage.Log != nil {
+		s.storage.SetRecency(s.machine.Recency())
+	}
+	s.progress.Broadcast()
 	s.failure = cmp.Or(s.failure, s.machine.Err())
 	select {
 	case <-s.ready:
@@ -311,8 +376,8 @@ func (s *Server) settle() {
 		switch {
 		case s.failure != nil, !s.free && s.voted == 0:
 		case s.refuses() && s.Beside(): // neither the state nor the clients can be transferred
-			s.failure = fmt.Errorf("cannot replace the running process: %w", ErrNoQuorum)
-		case s.machine.Phase() == replica.Running:
+			s.failure = fmt.Errorf("cannot replace the running process: %w", s.refusal())
+		case s.machine.Phase() == replica.Running, s.refuses() && s.ring != 0 && s.machine.Phase() != replica.Outside:
 			close(s.ready)
 		}
 	}
@@ -372,6 +437,10 @@ func (h host) Lost() {
 func (s *Server) endSessions() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.stopped, s.retiring = true, true; s.Leases {
+		s.lease.revoke()
+	}
+	s.progress.Broadcast()
 	host{s}.Lost()
 }
 
@@ -388,7 +457,7 @@ func (s *Server) status() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state := s.machine.Phase().String()
-	if s.refuses() {
+	if !s.free && !s.quorate {
 		state = "no quorum"
 	}
 	nodes := make(map[uint32]bool) // one has two members while its service is replaced
@@ -396,14 +465,16 @@ func (s *Server) status() string {
 		nodes[m.Node] = true
 	}
 	return fmt.Sprintf("version %s\nstate %s\nmembers %d\nclients %d\nchanges %d\n",
-		s.Version, state, len(nodes), len(s.sessions)+len(s.locals), s.changes)
+		s.Version, state, len(nodes), len(s.sessions)+len(s.locals), s.changes) + s.health()
 }
 
 // Tell sends an event to a client. It is called from the methods of the service only, on all nodes:
 // the one that has the client sends it.
 func (s *Server) Tell(c Client, event []byte) {
 	if remote := s.sessions[c.Number]; remote != nil {
-		remote.write(frame(kindEvent, 0, event))
+		if !s.adopted(c) {
+			remote.write(frame(kindEvent, 0, event))
+		}
 	} else if local := s.locals[c.Number]; local != nil {
 		local.Event(event)
 	}

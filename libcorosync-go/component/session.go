@@ -35,6 +35,7 @@ type session struct {
 	closing bool           // the client sends no more requests
 	moved   bool           // it goes on elsewhere
 	changed bool           // the others know of it
+	lingers bool           // it has moved, and this process still owes it events
 }
 
 // accept serves clients until the listener is closed.
@@ -123,7 +124,7 @@ func (c *session) requests(in *bufio.Reader) error {
 			s.mu.Lock()
 			if s.refuses() {
 				c.finish(number)
-				c.write(frame(kindRefused, number, refusal(ErrNoQuorum)))
+				c.write(frame(kindRefused, number, refusal(s.refusal())))
 			} else {
 				c.changed = true
 				s.machine.Propose(c.number, number, body)
@@ -131,19 +132,23 @@ func (c *session) requests(in *bufio.Reader) error {
 			}
 			s.mu.Unlock()
 		case kindAsk:
-			s.mu.Lock()
-			if s.refuses() {
-				c.write(frame(kindRefused, number, refusal(ErrNoQuorum)))
-			} else {
-				c.write(frame(kindAsk, number, s.Service.Ask(body)))
-			}
-			s.mu.Unlock()
+			response, err := s.ask(body)
+			c.respond(k, number, response, err)
+		case kindForce:
+			c.respond(k, number, nil, s.force(c.conn))
 		case kindStatus:
 			c.write(frame(kindStatus, number, []byte(s.status())))
 		default:
 			return errFrame
 		}
 	}
+}
+
+func (c *session) respond(k kind, number uint64, body []byte, err error) {
+	if err != nil {
+		k, body = kindRefused, refusal(err)
+	}
+	c.write(frame(k, number, body))
 }
 
 // begin waits until a change may be made.
@@ -205,7 +210,7 @@ func (c *session) writer() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for {
-		for len(c.out) == 0 && !c.ended && !(c.closing && len(c.pending) == 0) {
+		for len(c.out) == 0 && !c.ended && !(c.closing && len(c.pending) == 0 && !c.lingers) {
 			c.wake.Wait()
 		}
 		if len(c.out) == 0 {
@@ -262,6 +267,28 @@ func (c *session) leave(err error) {
 	}
 }
 
+func (c *session) linger(yes bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.lingers = yes
+	c.wake.Broadcast()
+}
+
+// adopted reports whether another process is responsible for the events of a client, at this point of the history.
+func (s *Server) adopted(c Client) bool {
+	by, known := s.machine.Owner(c)
+	return known && by != s.self
+}
+
+// releaseAdopted lets the connections of moved clients end.
+func (s *Server) releaseAdopted() {
+	for _, c := range s.sessions {
+		if c.moved && s.adopted(Client{Node: s.self.Node, Number: c.number}) {
+			c.linger(false)
+		}
+	}
+}
+
 // awaitHandshakes lets the clients that were accepted before the listener was closed take part in a move.
 func (s *Server) awaitHandshakes() {
 	replaced := false
@@ -288,6 +315,7 @@ func (s *Server) move() {
 	s.empty = empty
 	for _, c := range s.sessions {
 		c.moved = true
+		c.linger(c.changed)
 		c.write(frame(kindMoved, 0, nil))
 	}
 	s.mu.Unlock()

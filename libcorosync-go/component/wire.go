@@ -25,6 +25,7 @@ const (
 	kindRefused                 // answer: code, text
 	kindEvent
 	kindMoved // another process has the service now: connect again
+	kindForce // and its empty answer
 )
 
 // protocol is the body of the first frame.
@@ -72,6 +73,9 @@ var (
 var codes = map[byte]error{1: ErrNoQuorum, 2: ErrLost, 3: ErrTooLong, 4: ErrAccess}
 
 func refusal(err error) []byte {
+	if waiting, ok := err.(waitingError); ok { // release 06049e7 reads it as ErrNoQuorum
+		return append([]byte{1}, waiting...)
+	}
 	for code, e := range codes {
 		if errors.Is(err, e) {
 			return []byte{code}
@@ -83,6 +87,9 @@ func refusal(err error) []byte {
 func refused(body []byte) error {
 	if len(body) == 0 {
 		return errFrame
+	}
+	if body[0] == 1 && len(body) > 1 {
+		return waitingError(body[1:])
 	}
 	if err := codes[body[0]]; err != nil {
 		return err

@@ -37,7 +37,7 @@ var layers = []struct {
 		"libcorosync-go/sam", "libcorosync-go/confdb", "libcorosync-go/evs", "libcorosync-go/pload",
 		"libcorosync-go/ckpt", "libcorosync-go/clm", "libcorosync-go/evt", "libcorosync-go/lck", "libcorosync-go/msg", "libcorosync-go/tmr", "libcorosync-go/amf"}, among: true},
 	{paths: []string{"libcorosync-go/replica"}, among: true},
-	{paths: []string{"libcorosync-go/internal/saf"}, among: true},
+	{paths: []string{"libcorosync-go/internal/saf", "libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 

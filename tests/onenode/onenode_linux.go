@@ -56,6 +56,15 @@ func Main(run func() int, services ...string) {
 		}
 	}
 	os.Exit(netns.Stage(func() int {
+		state, err := os.MkdirTemp("", "onenode-") // for the files of services
+		if err == nil {
+			err = os.Setenv("STATE_DIRECTORY", state)
+		}
+		if err != nil {
+			fmt.Println("no state directory:", err)
+			return 1
+		}
+		defer os.RemoveAll(state)
 		if ok, why := netns.Supported(); !ok {
 			fmt.Println("skip: no examples:", why)
 			if err := flag.Set("test.skip", "^Example"); err != nil {
@@ -133,7 +142,9 @@ func Start(cluster string) error {
 			Pass:    func(service int, hello []byte, fd int) bool { return services.Pass(service, hello, fd) },
 		})
 		if err == nil {
-			services, err = component.New(component.Config{Loop: lp, DB: db, Log: logs.Logger("SERV"), Offload: offload})
+			services, err = component.New(component.Config{
+				Loop: lp, DB: db, Log: logs.Logger("SERV"), Offload: offload, StateDir: os.Getenv("STATE_DIRECTORY"),
+			})
 		}
 		if err == nil {
 			err = n.Start()

@@ -170,7 +170,11 @@ func (s *checkpoints) request(c *client, r message) {
 	case ckptStatus, ckptRead, ckptSync, ckptSyncAsync, ckptIterate:
 		s.look(c, r)
 	case ckptNext:
-		s.following(c, r)
+		if s.host.server.Current() {
+			s.following(c, r)
+		} else {
+			c.change(r, ckpt.Request{Op: ckpt.Barrier}.Append(), func([]byte) { s.following(c, r) }, nil)
+		}
 	case ckptIterateEnd:
 		delete(s.of(c).iterations, r.u64(16))
 		c.fail(r, cserr.OK)
@@ -268,11 +272,11 @@ func (s *checkpoints) opened(c *client, id uint32) *ckpt.Checkpoint {
 func (s *checkpoints) look(c *client, r message) {
 	id := r.u32(280)
 	x := s.opened(c, id)
-	if x == nil {
+	if x == nil && s.host.server.Current() {
 		c.fail(r, cserr.NotExist)
 		return
 	}
-	if x.Attributes.Flags != ckpt.AllReplicas && r.id() != ckptSync && r.id() != ckptSyncAsync {
+	if s.host.server.Current() && x.Attributes.Flags != ckpt.AllReplicas && r.id() != ckptSync && r.id() != ckptSyncAsync {
 		s.answer(c, r, x)
 		return
 	}

@@ -2,6 +2,8 @@ package openais
 
 import (
 	"context"
+	"io"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/handover"
@@ -58,6 +60,12 @@ type leaver interface{ leave() }
 
 // loader is a service that wants to know when the state has come from another node.
 type loader interface{ loaded() }
+
+// leased is a service whose clients own something that no other node may get while they believe to have it.
+type leased interface {
+	renewed()
+	revoked()
+}
 
 // local is a service that needs no other node, and so no quorum.
 type local interface{ alone() }
@@ -132,7 +140,14 @@ func New(name string, out Programs) *Host {
 	case "openais_amf":
 		h.service = newManager(h)
 	}
+	h.server.Ephemeral = !slices.Contains([]string{"openais_ckpt", "openais_evt", "openais_msg"}, name)
+	if l, ok := h.service.(leased); ok {
+		h.server.Leases, h.server.Renewed, h.server.Revoked = true, l.renewed, l.revoked
+	}
 	h.server.Service = observed{h.service.state(), h}
+	if state, ok := h.service.state().(component.Streamer); ok {
+		h.server.Service = streamed{observed{h.service.state(), h}, state}
+	}
 	h.server.Changed = h.changed
 	return h
 }
@@ -178,8 +193,17 @@ func (o observed) Change(by component.Client, change []byte) []byte {
 	return answer
 }
 
-func (o observed) Load(saved []byte) error {
-	err := o.Service.Load(saved)
+// streamed is observed for a state that can stream its snapshots.
+type streamed struct {
+	observed
+	component.Streamer
+}
+
+func (s streamed) Restore(r io.Reader) error { return s.loaded(s.Streamer.Restore(r)) }
+
+func (o observed) Load(saved []byte) error { return o.loaded(o.Service.Load(saved)) }
+
+func (o observed) loaded(err error) error {
 	if l, ok := o.h.service.(loader); ok && err == nil {
 		l.loaded()
 	}

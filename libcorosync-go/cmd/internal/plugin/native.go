@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"runtime/debug"
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
 	"golang.org/x/sys/unix"
@@ -20,7 +21,10 @@ const processors = 8
 // Without it that would be after some 40 events of 50 kB.
 var ballast []byte
 
-const ballastBytes = 16 << 20
+const ballastBytes = 32 << 20
+
+// gcPercent keeps the heap of a large state well below twice its size. Collections are cheap, because most of it has no pointers.
+const gcPercent = 50
 
 // runNative runs a service of openais that this program has in itself.
 func runNative(ctx context.Context, set Settings, number int) error {
@@ -29,6 +33,7 @@ func runNative(ctx context.Context, set Settings, number int) error {
 		runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), processors))
 	}
 	ballast = make([]byte, ballastBytes)
+	debug.SetGCPercent(gcPercent)
 	life, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	programs := &clients{l: coroipc.Inherit(-1), all: make(map[uint64]*client)}

@@ -1,0 +1,121 @@
+package component
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmap"
+)
+
+const (
+	defaultStateDir = "/var/lib/corosync"
+	keyNodes        = "nodelist.node."
+	keyTotem        = "runtime.config.totem."
+)
+
+// settings reads what a server needs of the daemon's configuration.
+type settings struct {
+	keys    *cmap.Client
+	changed chan struct{}
+}
+
+func dialSettings(ctx context.Context) (*settings, error) {
+	keys, err := cmap.Dial(ctx, cmap.Options{})
+	if err != nil {
+		return nil, err
+	}
+	c := &settings{keys, make(chan struct{}, 1)}
+	for _, prefix := range []string{keyNodes, keyTotem} {
+		_, err := keys.Track(ctx, prefix, cmap.Added|cmap.Modified|cmap.Deleted|cmap.Prefix, func(cmap.Notification) {
+			select {
+			case c.changed <- struct{}{}:
+			default:
+			}
+		})
+		if err != nil {
+			_ = keys.Close()
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// stateDir returns the directory of a service on a node.
+func (c *settings) stateDir(ctx context.Context, base, name string, node uint32) string {
+	fromEnvironment, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":")
+	configured, _ := cmap.Get[string](ctx, c.keys, "system.state_dir")
+	base = cmp.Or(base, fromEnvironment, configured, defaultStateDir)
+	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node))
+}
+
+func (c *settings) durable(ctx context.Context, name string) bool {
+	value, _ := cmap.Get[string](ctx, c.keys, "service."+name+".durable")
+	return value == "yes"
+}
+
+// nodes returns the IDs in the nodelist, or nil if they are not all known.
+func (c *settings) nodes(ctx context.Context) (ids []uint32) {
+	positions := make(map[string]bool)
+	for e, err := range c.keys.All(ctx, keyNodes) {
+		if err != nil {
+			return nil
+		}
+		position, _, _ := strings.Cut(strings.TrimPrefix(e.Key, keyNodes), ".")
+		positions[position] = true
+	}
+	for position := range positions {
+		id, err := cmap.Get[uint32](ctx, c.keys, keyNodes+position+".nodeid")
+		if err != nil {
+			return nil
+		}
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// recoveryTime is how long the ring may stand still when a node fails.
+func (c *settings) recoveryTime(ctx context.Context) time.Duration {
+	const defaultToken, defaultConsensus = 3000, 3600
+	token, _ := cmap.Get[uint32](ctx, c.keys, keyTotem+"token")
+	consensus, _ := cmap.Get[uint32](ctx, c.keys, keyTotem+"consensus")
+	return (time.Duration(cmp.Or(token, defaultToken)) + time.Duration(cmp.Or(consensus, defaultConsensus))) * time.Millisecond
+}
+
+// configure applies the settings that a reload can change.
+func (s *Server) configure(ctx context.Context, c *settings) {
+	nodes, recovery := c.nodes(ctx), c.recoveryTime(ctx)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(c.changed) > 0 && s.lease.duration != 0 {
+		return // a reload is under way, and the list may be incomplete
+	}
+	s.configured, s.lease.duration = nodes, recovery+leaseMargin
+	s.tellNodes()
+}
+
+// tellNodes gives the ring and the nodelist to the machine.
+func (s *Server) tellNodes() {
+	if s.free && s.configured == nil { // without quorum, nodes outside the ring do not matter
+		s.machine.Nodes(s.nodes, s.nodes)
+	} else {
+		s.machine.Nodes(s.nodes, s.configured)
+	}
+}
+
+// followSettings applies changes of the configuration until ctx ends.
+func (s *Server) followSettings(ctx context.Context, c *settings) {
+	go func() { _ = c.keys.Run(ctx) }() // the group notices the end of the daemon
+	for {
+		select {
+		case <-c.changed:
+			s.configure(ctx, c)
+		case <-ctx.Done():
+			return
+		}
+	}
+}

@@ -1,0 +1,165 @@
+package store
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"syscall"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
+)
+
+// version is that of both databases.
+const version = 1
+
+var (
+	errDamaged = errors.New("the file is damaged")
+	castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+	bucketMeta, keyHead = []byte("meta"), []byte("head")
+)
+
+// Dir is the directory of one service on one node.
+type Dir struct {
+	path string
+	warn func(format string, args ...any)
+}
+
+// Open creates the directory if it is missing. warn reports damaged files, which are renamed and then count as absent.
+func Open(path string, warn func(format string, args ...any)) (*Dir, error) {
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		return nil, err
+	}
+	const writable = 2
+	if err := syscall.Access(path, writable); err != nil {
+		return nil, &fs.PathError{Op: "access", Path: path, Err: err}
+	}
+	parent := filepath.Dir(path)
+	return &Dir{path, warn}, errors.Join(syncDir(parent), syncDir(filepath.Dir(parent)))
+}
+
+func syncDir(path string) error {
+	dir, err := os.Open(path)
+	if errors.Is(err, fs.ErrPermission) { // then this process has not created anything in it
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// guard turns the panics and memory faults of bbolt on a damaged file into an error.
+func guard(f func() error) (err error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("%w: %v", errDamaged, r)
+		}
+	}()
+	return f()
+}
+
+// openDatabase opens or creates a database, and waits at most for timeout while another process has it.
+func openDatabase(path string, timeout time.Duration) (db *bolt.DB, err error) {
+	info, statErr := os.Stat(path)
+	created := statErr != nil || info.Size() == 0
+	err = guard(func() error {
+		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: timeout, FreelistType: bolt.FreelistMapType})
+		return err
+	})
+	var errno syscall.Errno
+	switch {
+	case err == nil && created:
+		if err = syncDir(filepath.Dir(path)); err != nil {
+			_ = db.Close()
+		}
+	case err == nil, errors.Is(err, errDamaged), errors.Is(err, bolterrors.ErrTimeout):
+	case !errors.As(err, &errno):
+		err = fmt.Errorf("%w: %w", errDamaged, err)
+	case created:
+		_ = os.Remove(path) // half a database, on a full disk
+	}
+	return db, err
+}
+
+// discard renames a damaged file, so that it can be examined.
+func (d *Dir) discard(path string, cause error, consequence string) error {
+	d.warn("%s: %v. It is renamed to %s.damaged, and %s", path, cause, filepath.Base(path), consequence)
+	return errors.Join(os.Rename(path, path+".damaged"), syncDir(d.path))
+}
+
+// seal appends the checksum of a key and its value.
+func seal(key, value []byte) []byte {
+	return binary.LittleEndian.AppendUint32(value, crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value))
+}
+
+// get returns the verified value of a key. It is valid during the transaction.
+func get(tx *bolt.Tx, bucket, key []byte) ([]byte, error) {
+	var sealed []byte
+	if b := tx.Bucket(bucket); b != nil {
+		sealed = b.Get(key)
+	}
+	end := len(sealed) - crc32.Size
+	if end < 0 {
+		return nil, fmt.Errorf("%w: key %x of %q is missing", errDamaged, key, bucket)
+	}
+	if crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, sealed[:end]) != binary.LittleEndian.Uint32(sealed[end:]) {
+		return nil, fmt.Errorf("%w: key %x of %q has a wrong checksum", errDamaged, key, bucket)
+	}
+	return sealed[:end], nil
+}
+
+func put(tx *bolt.Tx, bucket, key, value []byte) error {
+	b, err := tx.CreateBucketIfNotExists(bucket)
+	if err != nil {
+		return err
+	}
+	b.FillPercent = 1 // keys only ascend
+	return b.Put(key, seal(key, value))
+}
+
+// getHead decodes the head of a database into v. It leaves v as it is if the database is empty.
+func getHead(tx *bolt.Tx, v any) error {
+	if first, _ := tx.Cursor().First(); first == nil {
+		return nil
+	}
+	b, err := get(tx, bucketMeta, keyHead)
+	if err != nil {
+		return err
+	}
+	if len(b) == 0 || b[0] != version {
+		return fmt.Errorf("the file has format version %x, and this executable reads version %d", b[:min(len(b), 1)], version)
+	}
+	return json.Unmarshal(b[1:], v)
+}
+
+func putHead(tx *bolt.Tx, v any) error {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return put(tx, bucketMeta, keyHead, append([]byte{version}, b...))
+}
+
+// SetAside writes a snapshot to a new file, and returns its path.
+func (d *Dir) SetAside(snapshot io.Reader) (string, error) {
+	f, err := os.CreateTemp(d.path, time.Now().UTC().Format("diverged-20060102T150405Z-*.snapshot"))
+	if err != nil {
+		return "", err
+	}
+	_, err = io.Copy(f, snapshot)
+	if err = errors.Join(err, f.Sync(), f.Close(), syncDir(d.path)); err != nil {
+		_ = os.Remove(f.Name())
+	}
+	return f.Name(), err
+}

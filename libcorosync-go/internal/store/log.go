@@ -1,0 +1,262 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
+	"golang.org/x/sys/unix"
+)
+
+const (
+	chunkSize = 128 << 10
+	// chunksPerCommit bounds the time by which writing an image delays records.
+	chunksPerCommit = 16
+	// maxBatch bounds a value that the next commit may have to copy.
+	maxBatch = 256 << 10
+	// minCompaction is the size below which a log is not worth a new image.
+	minCompaction = 32 << 20
+	// reserve is the space that a state leaves for the voting records and the daemon's own files.
+	reserve = 4 << 20
+)
+
+// Log is a durable state. It implements replica.Log. All that is queued while one commit runs goes into the next one.
+type Log struct {
+	path string
+	wake chan struct{}
+
+	mu                   sync.Mutex // guards the next ones
+	queue                []operation
+	calls                uint64
+	recency              [2]uint64
+	imageBytes, logBytes int
+	images               int       // that are queued or being written
+	busySince            time.Time // start of the commit that runs
+
+	// The rest belongs to Run.
+	db      *bolt.DB
+	head    head
+	pending *imageWriter
+}
+
+// operation is a batch of records, or an image.
+type operation struct {
+	batch []byte
+	image io.Reader
+	reset bool // the records after the image are void without it
+}
+
+// imageWriter is an image that is on its way to the disk.
+type imageWriter struct {
+	source             io.Reader
+	generation, chunks uint64
+	bytes              int
+}
+
+func newLog(path string, db *bolt.DB) *Log {
+	return &Log{path: path, db: db, wake: make(chan struct{}, 1), head: head{Batches: []uint64{0}}}
+}
+
+func (l *Log) signal() {
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Append implements replica.Log.
+func (l *Log) Append(record []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if n := len(l.queue); n == 0 || l.queue[n-1].image != nil || len(l.queue[n-1].batch) >= maxBatch {
+		l.queue = append(l.queue, operation{})
+	}
+	last := &l.queue[len(l.queue)-1]
+	last.batch = append(binary.AppendUvarint(last.batch, uint64(len(record))), record...)
+	l.calls++
+	l.logBytes += len(record)
+	l.signal()
+}
+
+// Reset implements replica.Log.
+func (l *Log) Reset(image io.Reader) { l.add(operation{image: image, reset: true}, 1) }
+
+// Compact replaces the records so far by their image. Later records do not wait for it.
+func (l *Log) Compact(image io.Reader) { l.add(operation{image: image}, 0) }
+
+func (l *Log) add(image operation, calls uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.queue, l.calls, l.logBytes, l.images = append(l.queue, image), l.calls+calls, 0, l.images+1
+	l.signal()
+}
+
+// NeedsCompaction reports whether the records have outgrown the image.
+func (l *Log) NeedsCompaction() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.images == 0 && l.logBytes > max(l.imageBytes, minCompaction)
+}
+
+// SetRecency says how recent the history is after the calls so far.
+func (l *Log) SetRecency(ring, session uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if recency := [2]uint64{ring, session}; recency != l.recency {
+		l.recency = recency
+		l.signal()
+	}
+}
+
+// Busy returns how long the present commit has been running.
+func (l *Log) Busy() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.busySince.IsZero() {
+		return 0
+	}
+	return time.Since(l.busySince)
+}
+
+// Run writes until ctx ends or a write fails, and closes the file. It calls stored with the number of the calls of
+// Append and Reset that are on disk.
+func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
+	defer func() { _ = l.db.Close() }() // each commit was synchronous
+	for ctx.Err() == nil {
+		if l.pending == nil {
+			select {
+			case <-l.wake:
+			case <-ctx.Done():
+				return nil
+			}
+		}
+		l.mu.Lock()
+		queue, calls, recency := l.queue, l.calls, l.recency
+		l.queue = nil
+		l.mu.Unlock()
+		if err := l.write(queue, recency); err != nil {
+			return fmt.Errorf("writing %s: %w", l.path, err)
+		}
+		stored(calls)
+	}
+	return nil
+}
+
+func (l *Log) write(queue []operation, recency [2]uint64) error {
+	for {
+		next := slices.IndexFunc(queue, func(o operation) bool { return o.image != nil })
+		if next < 0 {
+			break
+		}
+		if err := l.commit(queue[:next], l.head.Recency); err != nil {
+			return err
+		}
+		if err := l.beginImage(queue[next]); err != nil {
+			return err
+		}
+		queue = queue[next+1:]
+	}
+	return l.commit(queue, recency)
+}
+
+// beginImage begins a generation. It completes the image if the records that follow depend on it.
+func (l *Log) beginImage(o operation) error {
+	if err := l.finishImage(); err != nil {
+		return err
+	}
+	l.pending = &imageWriter{source: o.image, generation: l.head.Image + uint64(len(l.head.Batches))}
+	l.head.Batches = append(l.head.Batches, 0)
+	if o.reset {
+		return l.finishImage()
+	}
+	return nil
+}
+
+func (l *Log) finishImage() (err error) {
+	for l.pending != nil && err == nil {
+		err = l.commit(nil, l.head.Recency)
+	}
+	return err
+}
+
+// commit writes batches, and a part of a pending image, in one transaction.
+func (l *Log) commit(batches []operation, recency [2]uint64) error {
+	if len(batches) == 0 && l.pending == nil && recency == l.head.Recency {
+		return nil
+	}
+	l.setBusy(time.Now())
+	defer l.setBusy(time.Time{})
+	var fs unix.Statfs_t
+	if unix.Statfs(l.path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
+		return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
+	}
+	l.head.Recency = recency
+	return l.db.Update(func(tx *bolt.Tx) error {
+		last := len(l.head.Batches) - 1
+		for _, o := range batches {
+			if err := put(tx, logBucket(l.head.Image+uint64(last)), key(l.head.Batches[last]), o.batch); err != nil {
+				return err
+			}
+			l.head.Batches[last]++
+		}
+		if l.pending != nil {
+			if err := l.continueImage(tx); err != nil {
+				return err
+			}
+		}
+		return putHead(tx, l.head)
+	})
+}
+
+func (l *Log) setBusy(since time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.busySince = since
+}
+
+// continueImage writes some chunks. With the last one, the image replaces all that came before it.
+func (l *Log) continueImage(tx *bolt.Tx) error {
+	w := l.pending
+	for range chunksPerCommit {
+		chunk := make([]byte, chunkSize, chunkSize+8)
+		n, err := io.ReadFull(w.source, chunk)
+		end := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+		if err == nil || end {
+			err = put(tx, imageBucket(w.generation), key(w.chunks), chunk[:n])
+		}
+		if w.chunks, w.bytes = w.chunks+1, w.bytes+n; err != nil {
+			return err
+		}
+		if end {
+			return l.switchImage(tx)
+		}
+	}
+	return nil
+}
+
+func (l *Log) switchImage(tx *bolt.Tx) error {
+	w := l.pending
+	l.head.Image, l.head.Chunks, l.head.Batches = w.generation, w.chunks, l.head.Batches[len(l.head.Batches)-1:]
+	l.mu.Lock()
+	l.pending, l.imageBytes, l.images = nil, w.bytes, l.images-1
+	l.mu.Unlock()
+	var obsolete [][]byte
+	keep := [][]byte{bucketMeta, imageBucket(w.generation), logBucket(w.generation)}
+	err := tx.ForEach(func(name []byte, _ *bolt.Bucket) error {
+		if !slices.ContainsFunc(keep, func(k []byte) bool { return bytes.Equal(k, name) }) {
+			obsolete = append(obsolete, bytes.Clone(name))
+		}
+		return nil
+	})
+	for _, name := range obsolete {
+		err = errors.Join(err, tx.DeleteBucket(name))
+	}
+	return err
+}
