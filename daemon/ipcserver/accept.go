@@ -245,7 +245,7 @@ func (s *Server) connect(e *endpoint, l link, creds qbipc.Credentials, needs usa
 	c.word = service.FlowOpen
 	if c.coro != nil {
 		s.coroipc++
-		c.watchRequests(c.coro)
+		c.watchRequests(c.coro)()
 	}
 }
 

@@ -196,12 +196,12 @@ func (l *coroLink) SetFlowControl(int) error { return nil }
 // Counters are those of the connection.
 func (l *coroLink) Counters() qbipc.Counters { return qbipc.Counters(l.ServerConn.Counters()) }
 
-// watch has the loop look when the client has made a request.
-func (c *conn) watchRequests(l *coroLink) {
+// watchRequests has the loop look when the client has made a request, once start has been called.
+func (c *conn) watchRequests(l *coroLink) (start func()) {
 	work := func() {
 		if !c.isClosing {
 			c.serve()
 		}
 	}
-	l.Watch(func() bool { return !errors.Is(c.server.cfg.Loop.Post(work), loop.ErrBusy) })
+	return l.WatchLater(func() bool { return !errors.Is(c.server.cfg.Loop.Post(work), loop.ErrBusy) })
 }

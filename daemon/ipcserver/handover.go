@@ -204,7 +204,7 @@ func (s *Server) restore(st *handover.State) {
 	c.markDirty()
 	if c.coro != nil {
 		s.coroipc++
-		c.watchRequests(c.coro)
+		s.cfg.Loop.Next(c.watchRequests(c.coro)) // the loop runs only after the upgrade is committed
 	}
 }
 

@@ -107,5 +107,5 @@ func (n *Node) clients(s *service.Loaded) []service.Conn {
 	return nil
 }
 
-// LookAgain is called when the process that had the node before is gone.
+// LookAgain is called when the other process of a live upgrade is gone, whether or not the upgrade succeeded.
 func (n *Node) LookAgain() { n.ipc.LookAgain() }

@@ -391,8 +391,20 @@ func (c *ServerConn) unmap() {
 // ReadRequests at most. ready must not wait. If it cannot pass the call on now, it returns false, and is called again.
 //
 // No more than MaxConns connections of a listener may be watched.
-func (c *ServerConn) Watch(ready func() bool) {
-	c.w = &waiter{ctl: c.ctl, ready: ready}
-	c.w.users.Store(2)
-	c.l.waiters.add(c.w)
+func (c *ServerConn) Watch(ready func() bool) { c.WatchLater(ready)() }
+
+// WatchLater is Watch for a connection that another process may still serve. Waiting consumes the client's wake-ups, so it
+// begins only with start. Call start once, on the connection's goroutine, even if the connection has been closed.
+func (c *ServerConn) WatchLater(ready func() bool) (start func()) {
+	w := &waiter{ctl: c.ctl, ready: ready}
+	w.users.Store(2)
+	w.held.Store(c.held)
+	c.w = w
+	return func() {
+		if w.stop.Load() {
+			w.release()
+			return
+		}
+		c.l.waiters.add(w)
+	}
 }

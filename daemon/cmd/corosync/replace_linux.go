@@ -280,7 +280,10 @@ func (s *server) turnEnd() {
 	}
 	if err != nil {
 		n.alarm.Stop()
-		s.offload(func() { err = n.abort(err) }, func() { s.notReplaced(err) })
+		s.offload(func() { err = n.abort(err) }, func() {
+			s.node.LookAgain() // earlier releases consume wake-ups of coroipc clients while they restore
+			s.notReplaced(err)
+		})
 	}
 }
 

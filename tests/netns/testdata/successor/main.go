@@ -40,6 +40,11 @@ func main() {
 		time.Sleep(time.Hour)
 	}
 	send("R")
+	if at("consumes wake-ups") {
+		consumeWakeUps(line)
+		send("Eit has consumed wake-ups")
+		time.Sleep(time.Hour)
+	}
 	receive() // the node
 	switch {
 	case at("dies with the node"):
