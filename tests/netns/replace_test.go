@@ -106,6 +106,9 @@ func TestReplaceFails(t *testing.T) {
 		if ExitCode(err) != 1 || !strings.Contains(out, "failed: ") || !strings.Contains(out, x.want) {
 			t.Errorf("%s: %v: %s", x.step, err, out)
 		}
+		if strings.HasPrefix(x.step, "hangs") && !strings.Contains(out, " sleeping") {
+			t.Errorf("%s: the state of the threads is missing: %s", x.step, out)
+		}
 		t.Logf("%-20s %s", x.step, strings.TrimSpace(out[strings.LastIndex(out, "failed"):]))
 		if !n.Running() {
 			t.Fatalf("%s: the daemon has ended", x.step)

@@ -194,7 +194,10 @@ func succeed(path string, env []string, settings *handover.State) (*successor, e
 	return n, nil
 }
 
-var errExited = errors.New("the new daemon has ended")
+var (
+	errExited     = errors.New("the new daemon has ended")
+	errNoResponse = errors.New("the new daemon has not answered")
+)
 
 // exchange sends a state to the new program, and returns the text of its response.
 func (n *successor) exchange(state *handover.State, want byte, wait time.Duration) (string, error) {
@@ -205,7 +208,7 @@ func (n *successor) exchange(state *handover.State, want byte, wait time.Duratio
 	kind, text, _, err := n.line.receive(wait)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return "", fmt.Errorf("the new daemon has not answered within %v", wait)
+		return "", fmt.Errorf("%w within %v", errNoResponse, wait)
 	case errors.Is(err, io.EOF):
 		return "", errExited
 	case err != nil:
@@ -219,8 +222,11 @@ func (n *successor) exchange(state *handover.State, want byte, wait time.Duratio
 }
 
 // abort ends the new program. It has done nothing yet that anybody could notice, and will not. The result is
-// cause, with the exit status if the program ended by itself.
+// cause, with the exit status if the program ended by itself, or the state of its threads if it hangs.
 func (n *successor) abort(cause error) error {
+	if errors.Is(cause, errNoResponse) {
+		cause = fmt.Errorf("%w (threads: %s)", cause, upgrade.DescribeThreads(n.cmd.Process.Pid))
+	}
 	_ = n.line.send(lineAbort, "") // or it is dead
 	_ = n.cmd.Process.Kill()
 	_ = n.cmd.Wait()
