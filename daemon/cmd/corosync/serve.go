@@ -102,6 +102,8 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		if w := outlasted(&cfg.Totem.Params, "/"); w != "" {
 			s.log.Warningf("%s", w)
 		}
+	} else {
+		debug.SetGCPercent(-1) // no collection may delay the takeover; see garbageRest
 	}
 	lp, err := loop.New()
 	if err != nil {
@@ -128,7 +130,6 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	s.guard(lockFile)
 	var state *handover.State
 	if from != nil {
-		debug.SetGCPercent(-1) // the node stands still until this process has it; see garbageRest
 		if state, err = from.node(); err == nil {
 			cfg, db, err = node.Settings(state, config.OS{})
 		}
