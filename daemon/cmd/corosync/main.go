@@ -17,6 +17,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
+	"github.com/corosync-go/corosync/internal/stwguard"
 )
 
 // version is the release that this daemon stands in for: what pcs and others read.
@@ -49,6 +50,7 @@ func main() {
 	if os.Args[0] == component.Launcher {
 		os.Exit(component.Launch(os.Args))
 	}
+	stwguard.Start(maxRuntimeStall)
 	os.Exit(run(os.Args, os.Stdout, os.Stderr))
 }
 

@@ -4,6 +4,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"time"
 )
 
 const (
@@ -15,6 +16,9 @@ const (
 	// priority. It only ever lowers GOMAXPROCS: with more running threads than CPUs, one that
 	// busy-waits for another does so for a whole SCHED_RR time slice of 100 ms.
 	maxProcs = 4
+
+	// maxRuntimeStall is well below the usual token timeouts. A lower value costs more idle wake-ups; see package stwguard.
+	maxRuntimeStall = 250 * time.Millisecond
 )
 
 // tuneRuntime applies the daemon's defaults for GOGC and GOMAXPROCS, unless the environment sets
