@@ -45,6 +45,7 @@ func (c *Cluster) check() []Finding {
 	c.checkLinks(add)
 	c.checkSettings(add)
 	c.checkNodes(add)
+	c.checkServices(add)
 	c.checkUpgrades(add)
 	return found
 }

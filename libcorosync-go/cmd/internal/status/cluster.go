@@ -51,6 +51,8 @@ type Node struct {
 	UpgradePending []string `json:"upgrade_pending"`
 	UpgradeError   string   `json:"upgrade_error"` // why the last attempt failed
 
+	ServiceProblems []ServiceProblem `json:"service_problems"`
+
 	keys map[string]string
 }
 

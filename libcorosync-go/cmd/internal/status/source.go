@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
@@ -26,7 +27,7 @@ var patterns = slices.Concat([]string{
 	"stats.knet.node*.link*.enabled", "stats.knet.node*.link*.connected", "stats.knet.node*.link*.latency_ave",
 	"stats.knet.node*.link*.mtu", "stats.knet.node*.link*.tx_ping_packets", "stats.knet.node*.link*.rx_pong_packets",
 	"stats.knet.node*.link*.down_count",
-	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued",
+	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued", problem.Pattern,
 }, counters, upgrade.Keys, upgrade.LocalKeys)
 
 // Source looks at the cluster again and again. The zero value is ready.
@@ -191,7 +192,8 @@ func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
 func list(ids []uint32) []uint32 { return append([]uint32{}, ids...) }
 
 func (c *Cluster) add(id uint32, name string) *Node {
-	n := &Node{ID: id, Name: name, Members: []uint32{}, Clients: []Client{}, Links: []Link{}, UpgradePending: []string{}}
+	n := &Node{ID: id, Name: name, Members: []uint32{}, Clients: []Client{}, Links: []Link{}, UpgradePending: []string{},
+		ServiceProblems: []ServiceProblem{}}
 	c.Nodes = append(c.Nodes, n)
 	return n
 }
@@ -222,6 +224,7 @@ const knetNode = "stats.knet.node"
 // fill takes what a node has told about itself.
 func (n *Node) fill(a *view.View) {
 	n.Answers, n.Quorate, n.Ring, n.Members, n.keys = true, a.Quorate, a.Ring, list(a.Members), a.Keys
+	n.readServiceProblems()
 	n.Rotation = float64(number(a.Keys["stats.srp.mtt_rx_token"]))
 	for key, value := range a.Keys {
 		if conn, ok := strings.CutSuffix(key, ".procname"); ok && strings.HasPrefix(key, "stats.ipcs.") {

@@ -93,6 +93,12 @@ func TestFindings(t *testing.T) {
 			}
 			return v
 		}},
+		{"service-hung service-waiting service-problem", func(v []view.View) []view.View {
+			for i, problem := range []string{"not responding", "waiting for node 3", "disk full"} {
+				v[i].Keys["runtime.components.kv.problem"] = problem
+			}
+			return v
+		}},
 		{"slow-disk", func(v []view.View) []view.View { v[1].Keys["runtime.findings.slow-disk"] = "a | b | c"; return v }},
 	} {
 		found := assemble(c.spoil(healthy()), 1, noon).check()

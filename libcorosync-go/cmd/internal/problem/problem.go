@@ -1,0 +1,45 @@
+package problem
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+const (
+	// Pattern matches the keys of all services.
+	Pattern = prefix + "*" + suffix
+	// NotResponding is the problem of a process that has stopped sending watchdog notifications.
+	NotResponding = "not responding"
+
+	prefix, suffix = "runtime.components.", ".problem"
+)
+
+// Service returns the service whose problem is stored under key.
+func Service(key string) (name string, ok bool) {
+	if name, ok = strings.CutPrefix(key, prefix); !ok {
+		return "", false
+	}
+	return strings.CutSuffix(name, suffix)
+}
+
+var waiting = regexp.MustCompile(`^waiting for nodes? ((?:\d+(?:, |,|$))+)`)
+
+// WaitingFor returns the nodes that a problem such as "waiting for nodes 2, 3, which ..." names. It is never nil.
+func WaitingFor(text string) []uint32 {
+	if match := waiting.FindStringSubmatch(text); match != nil {
+		return Nodes(strings.ReplaceAll(match[1], ",", " "))
+	}
+	return []uint32{}
+}
+
+// Nodes parses node IDs that are separated by spaces. The result is never nil.
+func Nodes(list string) []uint32 {
+	nodes := []uint32{}
+	for word := range strings.FieldsSeq(list) {
+		if id, err := strconv.ParseUint(word, 10, 32); err == nil {
+			nodes = append(nodes, uint32(id))
+		}
+	}
+	return nodes
+}

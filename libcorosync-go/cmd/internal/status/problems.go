@@ -1,0 +1,46 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+)
+
+// ServiceProblem is the reason why a loaded service on one node is not serving.
+type ServiceProblem struct {
+	Service    string   `json:"service"`
+	Problem    string   `json:"problem"`
+	WaitingFor []uint32 `json:"waiting_for"` // node IDs
+}
+
+func (n *Node) readServiceProblems() {
+	for _, key := range slices.Sorted(maps.Keys(n.keys)) {
+		if name, ok := problem.Service(key); ok && n.keys[key] != "" {
+			n.ServiceProblems = append(n.ServiceProblems, ServiceProblem{name, n.keys[key], problem.WaitingFor(n.keys[key])})
+		}
+	}
+}
+
+func (c *Cluster) checkServices(add adder) {
+	for _, n := range c.Nodes {
+		for _, p := range n.ServiceProblems {
+			here, service := []uint32{n.ID}, tool.Printable(p.Service)
+			switch {
+			case p.Problem == problem.NotResponding:
+				add("service-hung", here, fmt.Sprintf("service %s on %s is not responding", service, n.called()),
+					"It can block the service on all nodes until the daemon's watchdog restarts it.",
+					"If it happens again, check that node's log, load and disk.")
+			case len(p.WaitingFor) > 0:
+				add("service-waiting", here, fmt.Sprintf("service %s is waiting for %s", service, c.names(p.WaitingFor)),
+					"A missing node may have acknowledged writes that the others lack, so the service refuses requests.",
+					"Start corosync and the service there. If that state is gone for good, run: corosync-cfgtool --force-primary "+service)
+			default:
+				add("service-problem", here, fmt.Sprintf("service %s on %s: %s", service, n.called(), tool.Printable(p.Problem)),
+					"The service reports this itself.", "Check the corosync log on that node.")
+			}
+		}
+	}
+}
