@@ -57,6 +57,7 @@ var added = append([]getopt.Long{
 	{Name: "components", Short: 'C'},
 	{Name: "load", Short: 'O'},
 	{Name: "unload", Short: 'U'},
+	{Name: "force-primary", Short: 'Y'},
 }, tool.OutputOptions...)
 
 // run is one call of the tool.
@@ -68,13 +69,15 @@ type run struct {
 	force bool
 	node  uint32
 	ask   func(ctx context.Context, service string) map[string]string
+	// override forces a waiting service to continue.
+	override func(ctx context.Context, service string) error
 	// operands are what is not an option: a program, or a service and perhaps its program.
 	operands []string
 }
 
 // Run executes the tool and returns its exit code.
 func Run(ctx context.Context, env *tool.Env, services tool.Services) int {
-	return (&run{Env: env, Services: services, ask: askStatus}).main(ctx)
+	return (&run{Env: env, Services: services, ask: askStatus, override: forceService}).main(ctx)
 }
 
 func (r *run) main(ctx context.Context) int {
@@ -115,6 +118,8 @@ func (r *run) main(ctx context.Context) int {
 			action = r.component("load")
 		case 'U':
 			action = r.component("unload")
+		case 'Y':
+			action = r.forcePrimary
 		case 'k', 'a':
 			id, ok := tool.ParseInt(options.Arg, 1, math.MaxUint32)
 			if !ok {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 )
@@ -80,24 +81,33 @@ func (r *run) components(ctx context.Context) int {
 		}
 	}
 	rows := make([]componentRow, len(names))
+	health := make([]componentHealth, len(names))
 	for i, name := range names {
-		s := r.ask(ctx, name)
+		var s map[string]string
+		if values[name+".problem"] != problem.NotResponding {
+			s = r.ask(ctx, name)
+		}
+		health[i] = newHealth(values[name+".problem"], s)
 		rows[i] = componentRow{name, values[name+".version"], cmp.Or(s["state"], values[name+".state"]), values[name+".pid"],
 			s["members"], s["clients"], s["changes"], values[name+".restarts"]}
 	}
 	if r.JSON {
-		r.WriteJSON(componentsJSON(rows))
+		r.WriteJSON(componentsJSON(rows, health))
 		return tool.Success
 	}
 	table := tabwriter.NewWriter(r.Stdout, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tVERSION\tSTATE\tPROCESS\tNODES\tCLIENTS\tCHANGES\tRESTARTS")
-	for _, row := range rows {
+	for i, row := range rows {
+		row[2] = health[i].state(row[2])
 		for i := range row {
 			row[i] = cmp.Or(row[i], "-")
 		}
 		fmt.Fprintln(table, strings.Join(row[:], "\t"))
 	}
 	table.Flush()
+	for i, name := range names {
+		r.Sayf("%s", health[i].notes(name))
+	}
 	return tool.Success
 }
 

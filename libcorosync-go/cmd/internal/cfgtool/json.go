@@ -76,6 +76,7 @@ type jsonComponent struct {
 	Clients  *uint64 `json:"clients"`
 	Changes  *uint64 `json:"changes"`
 	Restarts *uint64 `json:"restarts"`
+	componentHealth
 }
 
 // addresses returns those of this node, one for each link. The status of links has them with knet only.
@@ -146,12 +147,16 @@ func (cl *cluster) nodesJSON(ctx context.Context) jsonNodes {
 	return out
 }
 
-func componentsJSON(rows []componentRow) jsonComponents {
+func componentsJSON(rows []componentRow, health []componentHealth) jsonComponents {
 	out := jsonComponents{make([]jsonComponent, len(rows))}
 	for i, row := range rows {
+		if row[2] == stateWaiting { // the list of states is closed, and clients get the same error in both
+			row[2] = "no quorum"
+		}
 		out.Components[i] = jsonComponent{
 			Name: row[0], Version: row[1], State: strings.ReplaceAll(row[2], " ", "_"), PID: number(row[3]),
 			Nodes: number(row[4]), Clients: number(row[5]), Changes: number(row[6]), Restarts: number(row[7]),
+			componentHealth: health[i],
 		}
 		if pid := out.Components[i].PID; pid != nil && *pid == 0 {
 			out.Components[i].PID = nil // it has no process at the moment

@@ -79,6 +79,10 @@ func TestJSONComponents(t *testing.T) {
 		d.Keys["runtime.components."+name+".pid"] = cmap.Of(uint32(17))
 		d.Keys["runtime.components."+name+".restarts"] = cmap.Of(uint32(1))
 	}
+	told["d"]["durable"], told["d"]["diverged"] = "yes", "/var/lib/corosync/services/d.7/diverged"
+	told["e"]["durable"] = "no"
+	d.Keys["runtime.components.e2.state"] = cmap.Of("running")
+	told["e2"] = map[string]string{"state": "waiting", "waiting": "2 3"}
 	d.Keys["runtime.components.g.pid"] = cmap.Of(uint32(0))
 	run := func(ctx context.Context, env *tool.Env, s tool.Services) int {
 		ask := func(_ context.Context, name string) map[string]string { return told[name] }
@@ -94,7 +98,7 @@ func TestJSONComponents(t *testing.T) {
 	want := "NAME  VERSION  STATE      PROCESS  NODES  CLIENTS  CHANGES               RESTARTS\n" +
 		"a     1.0      joining    17       3      2        18446744073709551615  1\n"
 	if r := d.Run(run, "cfgtool --components", ""); !strings.HasPrefix(r.Stdout, want) ||
-		!strings.HasSuffix(r.Stdout, "\nh     -        ending     -        -      -        -                     -\n") {
+		!strings.Contains(r.Stdout, "\nh     -        ending     -        -      -        -                     -\n") {
 		t.Errorf("%s", r.Stdout)
 	}
 }

@@ -1,0 +1,63 @@
+package cfgtool
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+)
+
+// stateWaiting is the state of a service that waits for nodes.
+const stateWaiting = "waiting"
+
+// componentHealth is what --components shows about a service apart from the columns of its table.
+type componentHealth struct {
+	Problem      string   `json:"problem"`
+	WaitingFor   []uint32 `json:"waiting_for"`
+	DivergedFile string   `json:"diverged_file"`
+	Durable      *bool    `json:"durable"`
+}
+
+// newHealth combines the problem that the daemon has published with the service's own status, which is more recent.
+func newHealth(published string, status map[string]string) componentHealth {
+	h := componentHealth{Problem: published, WaitingFor: problem.Nodes(status["waiting"]), DivergedFile: status["diverged"]}
+	if durable, known := status["durable"]; known {
+		yes := durable == "yes"
+		h.Durable = &yes
+	}
+	switch nodes := strings.Join(strings.Fields(status["waiting"]), ", "); {
+	case len(h.WaitingFor) == 1:
+		h.Problem = "waiting for node " + nodes + ", which may have a later state"
+	case len(h.WaitingFor) > 1:
+		h.Problem = "waiting for nodes " + nodes + ", which may have a later state"
+	case len(status) == 0:
+		h.WaitingFor = problem.WaitingFor(published)
+	case len(problem.WaitingFor(published)) > 0: // the wait has just ended
+		h.Problem = ""
+	}
+	return h
+}
+
+// state returns the word for the table.
+func (h componentHealth) state(reported string) string {
+	if h.Problem == problem.NotResponding {
+		return "hung"
+	}
+	return reported
+}
+
+// notes returns the lines below the table.
+func (h componentHealth) notes(name string) string {
+	var text string
+	if h.Problem != "" {
+		text += fmt.Sprintf("%s: %s\n", name, tool.Printable(h.Problem))
+	}
+	if len(h.WaitingFor) > 0 {
+		text += fmt.Sprintf("%s: if that state is gone for good, run corosync-cfgtool --force-primary %[1]s\n", name)
+	}
+	if h.DivergedFile != "" {
+		text += fmt.Sprintf("%s: a diverged state was saved to %s\n", name, tool.Printable(h.DivergedFile))
+	}
+	return text
+}
