@@ -1,6 +1,7 @@
 package component
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -115,6 +116,11 @@ func (l *lease) settle() {
 }
 
 func (l *lease) established(o replica.Outcome) {
+	if clear(l.orphans); !o.Continuous { // heartbeats may have been missed
+		maps.DeleteFunc(l.ends, func(m replica.Member, _ time.Duration) bool {
+			return !slices.Contains(l.server.machine.Members(), m)
+		})
+	}
 	if l.resumeAt = bootTime() + LeaseGrace; o.Outsiders {
 		l.resumeAt += l.duration
 	}
@@ -171,10 +177,10 @@ func (l *lease) ended(c Client, by replica.Member, now time.Duration) (end time.
 	case slices.ContainsFunc(members, func(m replica.Member) bool { return m.Node == by.Node }):
 		return now, true // its process has exited, and been restarted
 	}
-	if end, heard := l.ends[by]; heard {
-		return end, true
+	if _, heard := l.ends[by]; !heard {
+		l.ends[by] = now + l.duration
 	}
-	return now + l.duration, true
+	return l.ends[by], true
 }
 
 func (s *Server) call(f func()) {

@@ -39,6 +39,8 @@ type Outcome struct {
 	// UnknownLeases: a node may hold a lease that this history does not know. No change is applied until [Machine.Resume].
 	// Outsiders: that node may be outside the ring, so that it has not been told.
 	UnknownLeases, Outsiders bool
+	// Continuous: there has been no primary without this member since its last one.
+	Continuous bool
 }
 
 // Log stores the history. Its methods do not wait; the host calls [Machine.Stored] as they complete, in their order.

@@ -24,6 +24,8 @@ type plan struct {
 	record  Record // what the members know together
 	winner  here
 	outcome Outcome
+
+	continuous map[Member]bool // see Outcome; for an ephemeral state only
 }
 
 // election has the reports of a round, in the order of the members.
@@ -187,19 +189,26 @@ func (e *election) longest() here {
 	return longest(heres)
 }
 
+// continuous reports whether a member has been in every ring with quorum since its last session.
+func (e *election) continuous(member *report) bool {
+	direct := func(r *report) bool { return r.ring == member.established || r.previous == member.established }
+	if member.established == 0 || !direct(member) {
+		return false
+	}
+	witnesses := e.nodes(direct)
+	return e.follows(member.established, witnesses) || e.configured != nil && 2*len(witnesses) > len(e.configured)
+}
+
 // decideEphemeral never waits for a node. It finds out whether the winning history knows all leases instead.
 func (e *election) decideEphemeral(id uint64) plan {
 	p := e.complete(plan{winner: e.longest()}, id)
 	p.record = Record{}
 	wins := func(r *report) bool { return r.stamp == p.winner.stamp }
-	informed := e.any(func(w *report) bool {
-		if !wins(w) || w.is(flagLegacy) || w.established == 0 {
-			return wins(w) && w.is(flagLegacy)
-		}
-		witnesses := e.nodes(func(r *report) bool { return r.ring == w.established || r.previous == w.established })
-		return slices.Contains(witnesses, w.member.Node) &&
-			(e.follows(w.established, witnesses) || e.configured != nil && 2*len(witnesses) > len(e.configured))
-	})
+	p.continuous = make(map[Member]bool, len(e.reports))
+	for _, r := range e.reports {
+		p.continuous[r.member] = e.continuous(r)
+	}
+	informed := e.any(func(r *report) bool { return wins(r) && (r.is(flagLegacy) || p.continuous[r.member]) })
 	pending := e.any(func(r *report) bool { return wins(r) && r.is(flagUnknownLeases) })
 	p.outcome.Outsiders = e.configured == nil || len(without(e.configured, e.ringNodes)) > 0
 	rivals := e.any(func(r *report) bool { return !wins(r) && r.established != 0 })

@@ -223,6 +223,7 @@ func (m *Machine) establish(place uint64) {
 	if !m.options.Ephemeral && !m.writeRecord(Record{Last: p.session, Holders: p.record.Holders, Durable: p.record.Durable}) {
 		return
 	}
+	p.outcome.Continuous = p.continuous[m.self]
 	m.active, m.established, m.quorate, m.winner = true, m.ring, true, p.winner
 	p.outcome.UnknownLeases = p.outcome.UnknownLeases && m.options.Leases != nil
 	m.unknownLeases = p.outcome.UnknownLeases

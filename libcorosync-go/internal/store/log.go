@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -141,7 +142,10 @@ func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
 		queue, calls, recency := l.queue, l.calls, l.recency
 		l.queue = nil
 		l.mu.Unlock()
-		if err := l.write(queue, recency); err != nil {
+		if err := guard(func() error { return l.write(queue, recency) }); err != nil {
+			if errors.Is(err, errDamaged) {
+				err = errors.Join(err, os.Rename(l.path, l.path+".damaged"))
+			}
 			return fmt.Errorf("writing %s: %w", l.path, err)
 		}
 		stored(calls)

@@ -1,0 +1,251 @@
+package store
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/binary"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"math/rand"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/corosync-go/corosync/libcorosync-go/replica"
+)
+
+var record = flag.Bool("record", false, "write the files in testdata/v1 that do not exist yet")
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// text is a history: the image, followed by the records.
+type text struct{ bytes.Buffer }
+
+func (h *text) Restore(image io.Reader) error {
+	_, err := h.ReadFrom(image)
+	return err
+}
+
+func (h *text) Replay(record []byte) error {
+	_, err := h.Write(record)
+	return err
+}
+
+type fixture struct {
+	*Dir
+	t        *testing.T
+	warnings []string
+}
+
+func newFixture(t *testing.T) *fixture {
+	f := &fixture{t: t}
+	var err error
+	f.Dir, err = Open(filepath.Join(t.TempDir(), "services", "kv.1"), func(format string, args ...any) {
+		f.warnings = append(f.warnings, fmt.Sprintf(format, args...))
+	})
+	check(t, err)
+	return f
+}
+
+func (f *fixture) open() (*Log, string) {
+	f.t.Helper()
+	var h text
+	l, err := f.OpenLog(&h)
+	check(f.t, err)
+	return l, h.String()
+}
+
+// run lets a log make so many rounds of commits, or with 0 all of them, and closes it.
+func (f *fixture) run(l *Log, rounds int) {
+	f.t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	l.signal()
+	check(f.t, l.Run(ctx, func(calls uint64) {
+		if calls != l.calls {
+			f.t.Errorf("%d of %d calls are stored", calls, l.calls)
+		}
+		if rounds--; rounds == 0 || l.pending == nil {
+			cancel()
+		}
+	}))
+}
+
+// A crash after any commit leaves all stored records, whether or not an image was being written.
+func TestCrashes(t *testing.T) {
+	f, r, want := newFixture(t), rand.New(rand.NewSource(1)), ""
+	for i := range 30 {
+		l, got := f.open()
+		if got != want {
+			t.Fatalf("step %d: recovered %d bytes, want %d", i, len(got), len(want))
+		}
+		for range 1 + r.Intn(4) {
+			switch x := r.Intn(8); x {
+			case 0:
+				want = strings.Repeat(fmt.Sprint(i%10), r.Intn(2*chunksPerCommit*chunkSize))
+				l.Reset(strings.NewReader(want))
+			case 1, 2:
+				l.Compact(strings.NewReader(want))
+			default:
+				record := fmt.Sprintf("<%d %*d>", i, r.Intn(maxBatch), x)
+				l.Append([]byte(record))
+				want += record
+			}
+		}
+		f.run(l, r.Intn(2))
+	}
+	if len(f.warnings) > 0 {
+		t.Error(f.warnings)
+	}
+}
+
+// A damaged file yields the whole history or none, with a warning. Damage to the newest meta page looks like a commit
+// that never completed, so the last commit here is one that changes nothing of the history.
+func TestDamage(t *testing.T) {
+	f := newFixture(t)
+	l, _ := f.open()
+	want := strings.Repeat("image", 3000)
+	l.Reset(strings.NewReader(want))
+	for i := range 40 {
+		l.Append(fmt.Appendf(nil, "%200d", i))
+		want += fmt.Sprintf("%200d", i)
+	}
+	f.run(l, 0)
+	l, _ = f.open()
+	l.SetRecency(1, 1)
+	f.run(l, 0)
+	whole, err := os.ReadFile(l.path)
+	check(t, err)
+	used := len(bytes.TrimRight(whole, "\x00"))
+	r, noticed := rand.New(rand.NewSource(1)), 0
+	for i := range 120 {
+		damaged := bytes.Clone(whole)
+		switch at := r.Intn(used); i % 4 {
+		case 0:
+			damaged = damaged[:1+at]
+		case 1:
+			clear(damaged[at&^4095:][:4096])
+		case 2:
+			damaged[at&^4095+r.Intn(48)] ^= 1 << r.Intn(8) // in a page header
+		default:
+			damaged[at] ^= 0xff
+		}
+		g := newFixture(t)
+		check(t, os.WriteFile(filepath.Join(g.path, slots[0]), damaged, 0o600))
+		l, got := g.open()
+		check(t, l.db.Close())
+		if got != want && (got != "" || len(g.warnings) != 1 || !strings.Contains(g.warnings[0], "state-a.db: the file is damaged")) {
+			t.Fatalf("case %d: recovered %d of %d bytes, warnings %q", i, len(got), len(want), g.warnings)
+		}
+		noticed += len(g.warnings)
+	}
+	if noticed == 0 {
+		t.Error("no damage has hit the data")
+	}
+}
+
+// The two processes of a replacement have a file each, and the later history survives.
+func TestTwoProcesses(t *testing.T) {
+	f := newFixture(t)
+	old, _ := f.open()
+	next, _ := f.open()
+	if _, err := f.OpenLog(&text{}); err == nil || !strings.Contains(err.Error(), "two other processes") {
+		t.Errorf("a third process: %v", err)
+	}
+	for i, l := range []*Log{old, next} {
+		l.Append(fmt.Append(nil, "history ", i))
+		l.SetRecency(4, uint64(i))
+		f.run(l, 0)
+	}
+	l, got := f.open()
+	if check(t, l.db.Close()); got != "history 1" {
+		t.Errorf("recovered %q", got)
+	}
+	if _, err := os.Stat(old.path); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the older file: %v", err)
+	}
+}
+
+func TestNewerVersionIsKept(t *testing.T) {
+	f := newFixture(t)
+	l, _ := f.open()
+	check(t, l.db.Update(func(tx *bolt.Tx) error { return put(tx, bucketMeta, keyHead, []byte{version + 1}) }))
+	check(t, l.db.Close())
+	if _, err := f.OpenLog(&text{}); err == nil || !strings.Contains(err.Error(), "format version 02") || len(f.warnings) > 0 {
+		t.Errorf("%v, warnings %q", err, f.warnings)
+	}
+}
+
+var sample = replica.Record{
+	Last:     replica.Session{Number: 7, ID: 70, Ring: 12, Voters: []uint32{1, 2, 3}},
+	Attempts: []replica.Session{{Number: 8, ID: 1<<64 - 1, Ring: 16, Voters: []uint32{1}}},
+	Holders:  []uint32{1, 2, 3}, Durable: true,
+}
+
+func (f *fixture) wantRecord(want replica.Record) {
+	f.t.Helper()
+	if got, err := f.ReadRecord(); err != nil || !reflect.DeepEqual(got, want) {
+		f.t.Errorf("record %+v (%v), want %+v", got, err, want)
+	}
+}
+
+func TestRecord(t *testing.T) {
+	f := newFixture(t)
+	f.wantRecord(replica.Record{})
+	check(t, f.WriteRecord(sample))
+	check(t, f.WriteRecord(replica.Record{Last: sample.Last})) // by a process that lags
+	f.wantRecord(sample)
+	check(t, os.WriteFile(filepath.Join(f.path, "record.db"), bytes.Repeat([]byte("x"), 1<<15), 0o600))
+	if f.wantRecord(replica.Record{}); len(f.warnings) != 1 {
+		t.Errorf("warnings %q", f.warnings)
+	}
+}
+
+// The files of version 1 must open in every later release. Never replace them.
+func TestVersion1(t *testing.T) {
+	if binary.NativeEndian.Uint16([]byte{1, 0}) != 1 {
+		t.Skip("skip: bbolt files have the byte order of their machine, and these are little-endian")
+	}
+	f := newFixture(t)
+	if *record {
+		check(t, f.WriteRecord(sample))
+		l, _ := f.open()
+		l.Reset(strings.NewReader("image"))
+		l.Append([]byte(" one"))
+		l.Append([]byte(" two"))
+		f.run(l, 0)
+	}
+	for _, name := range []string{"record.db", slots[0]} {
+		path, fixed := filepath.Join(f.path, name), "testdata/v1/"+name+".gz"
+		if _, err := os.Stat(fixed); *record && err != nil {
+			data, err := os.ReadFile(path)
+			var packed bytes.Buffer
+			w := gzip.NewWriter(&packed)
+			_, _ = w.Write(data)
+			check(t, errors.Join(err, w.Close(), os.WriteFile(fixed, packed.Bytes(), 0o644)))
+		}
+		packed, err := os.ReadFile(fixed)
+		check(t, err)
+		r, err := gzip.NewReader(bytes.NewReader(packed))
+		check(t, err)
+		data, err := io.ReadAll(r)
+		check(t, errors.Join(err, os.WriteFile(path, data, 0o600)))
+	}
+	f.wantRecord(sample)
+	l, got := f.open()
+	if check(t, l.db.Close()); got != "image one two" {
+		t.Errorf("recovered %q", got)
+	}
+}
