@@ -26,7 +26,7 @@ var layers = []struct {
 	paths []string
 	among bool // packages of this line may import each other
 }{
-	{paths: []string{"lcr", "daemon/handover", "internal"}},
+	{paths: []string{"lcr", "daemon/handover"}},
 	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi"}},
 	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal"}, among: true},
 	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc", "libcorosync-go/lookup"}},
@@ -41,7 +41,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/component"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
-	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched", "daemon/internal/upgrade"}},
+	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},
 	{paths: []string{"daemon/loop"}, among: true},
 	{paths: []string{"daemon/net"}, among: true},
 	{paths: []string{"daemon/guardian"}},
@@ -315,7 +315,7 @@ func TestFileLength(t *testing.T) {
 }
 
 // topLevel is the closed list of entries of the root.
-var topLevel = []string{"daemon", "libcorosync-go", "include", "internal", "lcr", "tests", "packaging", "docs", "Makefile", "go.mod", "go.sum",
+var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "docs", "Makefile", "go.mod", "go.sum",
 	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE",
 }
 

@@ -14,10 +14,10 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/guardian"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/stwguard"
 	"github.com/corosync-go/corosync/daemon/internal/upgrade"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
-	"github.com/corosync-go/corosync/internal/stwguard"
 )
 
 // version is the release that this daemon stands in for: what pcs and others read.

@@ -4,16 +4,13 @@ package main
 import (
 	"fmt"
 	"os"
-	"time"
 
-	"github.com/corosync-go/corosync/internal/stwguard"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/plugin"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 )
 
 func main() {
-	stwguard.Start(time.Second)
 	set, err := plugin.FromEnvironment(os.Args[1:])
 	if err == nil {
 		err = plugin.Run(component.Signals(), set)
