@@ -32,11 +32,14 @@
 //
 //   - All nodes make the same changes in the same order.
 //   - A node that comes later gets the state from another one. So does one that was cut off.
-//   - Changes are made only where the cluster has quorum.
+//   - Changes are made only where the cluster has quorum and the latest state. Elsewhere clients get [ErrNoQuorum] or [ErrWaiting].
 //   - The answer to a change says that all nodes have it. If this node is cut off after that, the others have made the change.
 //     A change without an answer may be made or not: clients get [ErrLost]. On a C daemon the answer comes as soon as this node has
 //     made the change, and a node that is cut off in that moment may lose it.
-//   - The state lives as long as one of the members. It is not on disk.
+//   - The state lives as long as one of the members. With "durable: yes" in the service's section it is on disk too.
+//   - A method that takes 15 s counts as hung, and the daemon restarts the process.
+//
+// docs/replication.md has the guarantees in full, and their limits.
 //
 // # Quorum providers
 //

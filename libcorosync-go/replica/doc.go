@@ -1,5 +1,5 @@
 // Package replica keeps a state equal on all members of a process group. Each change is made on all
-// of them, in one order.
+// of them, in one order. docs/replication.md has the guarantees and the primary-component rule.
 //
 // [Machine] is the protocol. It has no clock, goroutine or connection. A host gives it what the
 // group delivers, and sends what it wants sent. Package component is such a host, over cpg.
@@ -11,29 +11,26 @@
 //
 // # When the membership changes
 //
-//  1. The lowest member asks who has what (round).
-//  2. Each member answers with its stamp (here). No change is applied meanwhile.
-//  3. The last answer ends the round, at the same place of the order for all. All know all stamps
-//     then, and find the same winner: the history that was the last to go on with quorum.
-//  4. Members with another stamp need the state. The lowest member with the winning one sends it.
-//  5. After its last part, all apply the changes that have come since step 1.
+//  1. The lowest member begins a round. No change is applied meanwhile.
+//  2. Each member reports its stamp and its node's voting [Record].
+//  3. The last report ends the round, at the same place of the order for all. All apply the same rule, and either
+//     wait for a node or plan the same [Session].
+//  4. In a ring with quorum, each member records the attempt and accepts it. The last acceptance establishes it.
+//  5. The members with the winning stamp apply changes again. The lowest of them streams the state to the others,
+//     which buffer the changes until they have it.
 //
 // If the membership changes again, all of this begins anew. So there are no timeouts.
 //
-// # Without quorum
+// # When a change is applied
 //
-// A member that may be in a minority applies nothing ([Machine.Freeze]). So its history does not go
-// on, and that of the majority wins when both meet again. Rings are numbered, and of two rings with
-// quorum the later one has the higher number. So the order needs no clocks.
-//
-// # What an answer means
-//
-// A node can be cut off with messages that nobody else has. So a change waits until all nodes have its message ([Machine.Safe]), and
-// until all members know that this history goes on in a ring with quorum. After the answer the change is lost only with the members
-// that had it.
-//
-// # Alone
+// A node can be cut off with messages that nobody else has. So a change waits until all nodes have its message
+// ([Machine.Safe]), and until every member with a [Log] has confirmed that it is on disk.
 //
 // While a node is the only one in its ring, and has one member, nobody else has a say in the order. So it makes changes without a
 // message ([Machine.Alone]).
+//
+// # Protocol 1
+//
+// Release 06049e7 and [New] speak protocol 1, and a round with such a member follows it. It has no record and no step 4:
+// the history that was the last to go on with quorum wins. All members stop applying changes during a transfer.
 package replica

@@ -199,9 +199,7 @@ func testDiskFaults(t *testing.T) {
 func TestHandOverLastCopy(t *testing.T) {
 	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{"two_node", "1"}}}, "no")
 	c.Node(2).Exec(c.cfgtool, "--unload", "kv")
-	for i := range 150 {
-		c.Node(1).Exec(c.kv, "set", fmt.Sprint(i), strings.Repeat("x", 100_000))
-	}
+	c.Node(1).Exec("sh", "-ec", `v=$(printf %0120000d 0); for i in $(seq 150); do $0 set $i $v; done`, c.kv)
 	c.set("last copy", 1)
 	shortenQueue(t, c.Node(1), "node", 1<<20)
 	c.Node(2).Spawn("load", c.cfgtool, "--load", "kv", c.kv)
