@@ -92,8 +92,9 @@ func (s *Server) handOver(life context.Context) {
 			if departure != replica.Undecided {
 				decided = time.Now()
 			}
-			expected := time.Since(begin) < startTimeout && len(s.machine.Expected()) > 0
-			if departure == replica.Dispensable || departure == replica.LastCopy && !expected || s.refuses() {
+			alone := departure == replica.LastCopy || s.refuses()
+			starting := time.Since(begin) < startTimeout && len(s.machine.Expected()) > 0 && (s.free || s.quorate)
+			if departure == replica.Dispensable || alone && !starting {
 				done = true
 				return
 			}

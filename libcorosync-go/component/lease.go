@@ -136,7 +136,7 @@ func (l *lease) tick() {
 	if m.UnknownLeases() && now >= l.resumeAt {
 		m.Resume()
 	}
-	if !m.Serving() || m.Protocol() == 1 {
+	if !m.Serving() || m.Protocol() == 1 || m.UnknownLeases() {
 		return
 	}
 	orphans, owners := make(map[Client]time.Duration), make(map[replica.Member]bool)

@@ -3,6 +3,7 @@ package component
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
 const (
@@ -45,17 +47,25 @@ func dialSettings(ctx context.Context) (*settings, error) {
 	return c, nil
 }
 
-// stateDir returns the directory of a service on a node.
-func (c *settings) stateDir(ctx context.Context, base, name string, node uint32) string {
-	fromEnvironment, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":")
-	configured, _ := cmap.Get[string](ctx, c.keys, "system.state_dir")
-	base = cmp.Or(base, fromEnvironment, configured, defaultStateDir)
-	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node))
+// text returns the value of a key, or "" if there is no such key.
+func (c *settings) text(ctx context.Context, key string) (string, error) {
+	value, err := cmap.Get[string](ctx, c.keys, key)
+	if errors.Is(err, cserr.NotExist) || errors.Is(err, cserr.NameTooLong) {
+		return "", nil
+	}
+	return value, err
 }
 
-func (c *settings) durable(ctx context.Context, name string) bool {
-	value, _ := cmap.Get[string](ctx, c.keys, "service."+name+".durable")
-	return value == "yes"
+// storage returns the directory of a service on a node, and whether the configuration makes it durable.
+func (c *settings) storage(ctx context.Context, base, name string, node uint32) (dir string, durable bool, err error) {
+	configured, err := c.text(ctx, "system.state_dir")
+	if err != nil {
+		return "", false, err
+	}
+	fromEnvironment, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":")
+	base = cmp.Or(base, fromEnvironment, configured, defaultStateDir)
+	value, err := c.text(ctx, "service."+name+".durable")
+	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node)), value == "yes", err
 }
 
 // nodes returns the IDs in the nodelist, or nil if they are not all known.

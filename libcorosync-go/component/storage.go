@@ -23,12 +23,16 @@ type storage struct {
 }
 
 // open creates the machine, and recovers a durable state. It runs before the member joins.
-func (s *Server) open(ctx context.Context, c *settings) (err error) {
+func (s *Server) open(ctx context.Context, c *settings) error {
+	dir, durable, err := c.storage(ctx, s.StateDir, s.Name, s.self.Node)
+	if err != nil {
+		return err
+	}
 	ephemeral := s.Ephemeral || s.Leases
-	durable := !ephemeral && (s.Durable || c.durable(ctx, s.Name))
+	durable = !ephemeral && (durable || s.Durable)
 	s.storage = &storage{server: s}
 	if !ephemeral || s.Leases {
-		s.storage.dir, err = store.Open(c.stateDir(ctx, s.StateDir, s.Name, s.self.Node), s.notices.Warningf)
+		s.storage.dir, err = store.Open(dir, s.notices.Warningf)
 		if err != nil && (durable || !ephemeral && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS)) {
 			return err
 		}

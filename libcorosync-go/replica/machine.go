@@ -204,7 +204,7 @@ func (m *Machine) Formed(ring uint64) {
 	if ring == m.ring {
 		return
 	}
-	m.previous, m.judged = m.ring, false
+	m.previous, m.judged, m.force = m.ring, false, false
 	m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
 	if m.plan != nil { // a session belongs to one ring
 		m.regroup()

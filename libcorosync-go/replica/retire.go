@@ -39,10 +39,10 @@ func (m *Machine) Departure() Departure {
 
 // Expected are the nodes of the ring that have run this service, but have no member now. One may be about to start.
 func (m *Machine) Expected() []uint32 {
-	if !m.active {
+	if m.plan == nil {
 		return nil
 	}
-	return slices.DeleteFunc(without(m.plan.record.Holders, m.plan.session.Voters), func(n uint32) bool {
+	return slices.DeleteFunc(union(m.plan.missing, without(m.plan.record.Holders, m.plan.session.Voters)), func(n uint32) bool {
 		return !slices.Contains(m.ringNodes, n)
 	})
 }
