@@ -91,7 +91,7 @@ var forbidden = []struct {
 // imports would bring one.
 var pure = []string{
 	"libcorosync-go/cabi", "libcorosync-go/ipcmsg", "libcorosync-go/replica",
-	"libcorosync-go/internal/saf/pack", "libcorosync-go/internal/saf/clm", "libcorosync-go/internal/saf/ckpt", "libcorosync-go/internal/saf/evt", "libcorosync-go/internal/saf/lck", "libcorosync-go/internal/saf/msg", "libcorosync-go/internal/saf/amf", "libcorosync-go/internal/saf/tmr",
+	"libcorosync-go/internal/saf/pack", "libcorosync-go/internal/saf/stream", "libcorosync-go/internal/saf/clm", "libcorosync-go/internal/saf/ckpt", "libcorosync-go/internal/saf/evt", "libcorosync-go/internal/saf/lck", "libcorosync-go/internal/saf/msg", "libcorosync-go/internal/saf/amf", "libcorosync-go/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"tests/history",
 }

@@ -2,7 +2,6 @@ package evt
 
 import (
 	"bytes"
-	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/pack"
 )
@@ -40,16 +39,6 @@ func parseEvent(in *pack.Reader) *Event {
 	}
 	e.Data = in.Bytes()
 	return e
-}
-
-// clone returns a copy that refers to no message.
-func (e *Event) clone() *Event {
-	c := *e
-	c.Publisher, c.Data, c.Patterns = slices.Clone(e.Publisher), slices.Clone(e.Data), nil
-	for _, p := range e.Patterns {
-		c.Patterns = append(c.Patterns, slices.Clone(p))
-	}
-	return &c
 }
 
 func (e *Event) cost() int {

@@ -282,50 +282,6 @@ func (s *State) Gone(by replica.Client) {
 	}
 }
 
-// Save implements replica.State.
-func (s *State) Save() ([]byte, error) {
-	w := make(pack.Writer, 0, s.bytes)
-	w.Uint(s.last, uint64(s.due), uint64(len(s.ids)))
-	for _, id := range slices.Sorted(maps.Keys(s.ids)) {
-		c := s.ids[id]
-		w.Uint(id)
-		w.Bytes([]byte(c.name))
-		w.Bool(c.unlinked)
-		w.Uint(uint64(len(c.by)))
-		for _, by := range slices.SortedFunc(maps.Keys(c.by), replica.Client.Compare) {
-			w.Uint(uint64(by.Node), by.Number, uint64(c.by[by]))
-		}
-		w.Uint(uint64(c.kept.count))
-		for k := range c.kept.all() {
-			w.Uint(uint64(k.until))
-			k.append(&w)
-		}
-	}
-	return w, nil
-}
-
-// Load implements replica.State.
-func (s *State) Load(saved []byte) error {
-	s.clear()
-	in := pack.Read(saved)
-	s.last, s.due = in.Uint(), int64(in.Uint())
-	for range in.Count() {
-		c := &channel{id: in.Uint(), name: string(in.Bytes()), unlinked: in.Bool(), by: make(map[replica.Client]int)}
-		for range in.Count() {
-			by := replica.Client{Node: uint32(in.Uint()), Number: in.Uint()}
-			s.setOpens(c, by, int(in.Uint()))
-		}
-		for range in.Count() {
-			until := int64(in.Uint())
-			s.keep(c, parseEvent(in).clone(), until)
-		}
-		if s.ids[c.id] = c; !c.unlinked {
-			s.names[c.name] = c
-		}
-	}
-	return in.Verify(saved, s.invariants, s.Save)
-}
-
 // Ask lists the channels: name, clients, and events that are kept.
 func (s *State) Ask([]byte) []byte {
 	var w pack.Writer

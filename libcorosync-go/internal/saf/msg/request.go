@@ -118,7 +118,10 @@ func (a *Attributes) append(w *pack.Writer) {
 	w.Uint(uint64(a.Retention))
 }
 
-func parseAttributes(in *pack.Reader) (a Attributes) {
+func parseAttributes(in interface {
+	Bool() bool
+	Uint() uint64
+}) (a Attributes) {
 	a.Persistent = in.Bool()
 	for i := range a.Sizes {
 		a.Sizes[i] = in.Uint()
