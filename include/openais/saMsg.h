@@ -165,10 +165,28 @@ SaAisErrorT saMsgMessageSend(SaMsgHandleT msgHandle, const SaNameT *destination,
 SaAisErrorT saMsgMessageSendAsync(SaMsgHandleT msgHandle, SaInvocationT invocation, const SaNameT *destination,
 	const SaMsgMessageT *message, SaMsgAckFlagsT ackFlags);
 
-/** Waits up to timeout. senderId is for the reply, and 0 if nobody waits for one. */
+/**
+ * Waits up to timeout, and removes the message from the queue. senderId is for the reply, and 0 if nobody waits for one.
+ * Delivery is at most once: the message is lost if the process or its node fails or is cut off before it has been processed, and
+ * also if the buffer is too small.
+ */
 SaAisErrorT saMsgMessageGet(SaMsgQueueHandleT queueHandle, SaMsgMessageT *message, SaTimeT *sendTime, SaMsgSenderIdT *senderId,
 	SaTimeT timeout);
 SaAisErrorT saMsgMessageDataFree(SaMsgHandleT msgHandle, void *data);
+
+/** Identifies a message for saMsgMessageAcknowledge(). Never 0. An extension of corosync-go, like the next two functions. */
+typedef SaUint64T SaMsgReceiptT;
+
+/**
+ * saMsgMessageGet() with at-least-once delivery: the message stays in the queue until it is acknowledged. Until then the next call
+ * and the next owner of the queue get it again, unless a message of higher priority has arrived.
+ * SA_AIS_ERR_NOT_SUPPORTED: a node runs a version of the service without acknowledged receive.
+ */
+SaAisErrorT saMsgMessagePeek(SaMsgQueueHandleT queueHandle, SaMsgMessageT *message, SaTimeT *sendTime, SaMsgSenderIdT *senderId,
+	SaMsgReceiptT *receipt, SaTimeT timeout);
+
+/** Removes exactly that message. Succeeds if it is gone already, so the call can be repeated after any error. */
+SaAisErrorT saMsgMessageAcknowledge(SaMsgQueueHandleT queueHandle, SaMsgReceiptT receipt);
 
 /** Ends the calls that wait for a message of the queue. */
 SaAisErrorT saMsgMessageCancel(SaMsgQueueHandleT queueHandle);

@@ -2,7 +2,6 @@ package msg
 
 import (
 	"context"
-	"errors"
 	"math"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 )
 
 // ErrNotRunning says that no daemon serves this node, or that the service has ended.
@@ -30,6 +30,9 @@ const (
 	reqCancel      = 17
 	reqAsk         = 18
 	reqReply       = 19
+	reqPeek        = 29
+	reqAcknowledge = 30
+	reqReturn      = 31
 )
 
 // forever is a timeout that never comes. Contexts have timeouts here.
@@ -76,6 +79,12 @@ type Queue struct {
 	c    *Client
 	name string
 	id   uint32
+
+	closed     context.Context // ends when Close is called
+	markClosed context.CancelFunc
+
+	receiving ctxsync.Mutex // held until a receive and its cleanup have finished; guards unread
+	unread    ais.Answer    // the message of a cancelled Receive that the service could not take back
 }
 
 // Open opens a queue. [cserr.NotExist]: there is none with this name; [cserr.Busy]: another program has it open.
@@ -100,11 +109,20 @@ func (c *Client) Create(ctx context.Context, name string, a Attributes) (*Queue,
 }
 
 func (c *Client) open(ctx context.Context, name string, r *ais.Request) (*Queue, error) {
-	a, err := c.c.Do(ctx, r.Name(24, name).Uint64(352, forever))
+	a, err := c.c.Acquire(ctx, r.Name(24, name).Uint64(352, forever), func(a ais.Answer) *ais.Request {
+		return (&Queue{name: name, id: a.Uint32(24)}).request(reqClose, 288)
+	})
 	if err != nil {
 		return nil, call.Failed(err, reasons, "msg: open %q", name)
 	}
-	return &Queue{c, name, a.Uint32(24)}, nil
+	q := &Queue{c: c, name: name, id: a.Uint32(24)}
+	q.closed, q.markClosed = context.WithCancel(context.Background())
+	return q, nil
+}
+
+// request returns a request about the queue.
+func (q *Queue) request(id uint32, size int) *ais.Request {
+	return ais.New(id, size).Name(16, q.name).Uint32(280, q.id)
 }
 
 // Unlink removes a queue, with its messages. One that is open stays until it is closed, but gets no more. [cserr.NotExist].
@@ -113,9 +131,15 @@ func (c *Client) Unlink(ctx context.Context, name string) error {
 	return call.Failed(err, reasons, "msg: unlink %q", name)
 }
 
-// Close closes the queue. Calls that wait for a message return.
+// Close closes the queue, even if ctx has ended. Calls that wait for a message return.
 func (q *Queue) Close(ctx context.Context) error {
-	_, err := q.c.c.Do(ctx, ais.New(reqClose, 288).Name(16, q.name).Uint32(280, q.id))
+	q.markClosed()
+	err := call.Release(ctx, func(ctx context.Context) error {
+		q.receiving.Lock() // a message in flight goes back to the queue first
+		defer q.receiving.Unlock()
+		_, err := q.c.c.Do(ctx, q.request(reqClose, 288))
+		return err
+	})
 	return call.Failed(err, reasons, "msg: close %q", q.name)
 }
 
@@ -150,7 +174,8 @@ type Message struct {
 	// Sent is set by the service.
 	Sent time.Time
 
-	from uint64 // who waits for a reply
+	from    uint64 // who waits for a reply
+	receipt uint64 // identifies a message from Peek
 }
 
 // WantsReply says whether the sender waits for [Client.Reply].
@@ -186,45 +211,4 @@ func (c *Client) Ask(ctx context.Context, to string, m Message) (Message, error)
 func (c *Client) Reply(ctx context.Context, to, m Message) error {
 	_, err := c.c.Do(ctx, m.write(ais.New(reqReply, 336).Uint64(320, to.from).Uint64(328, forever), 16))
 	return call.Failed(err, reasons, "msg: reply")
-}
-
-// cancelPause is the wait before a call is interrupted again that has not been there yet.
-const cancelPause = 5 * time.Millisecond
-
-// Receive takes the next message: the one with the highest priority that has waited longest. It waits until there is one, or ctx ends.
-// [cserr.BadHandle]: the queue was closed.
-func (q *Queue) Receive(ctx context.Context) (Message, error) {
-	for ctx.Err() == nil {
-		a, err := q.receive(ctx)
-		if err == nil {
-			m := read(a, 40, 344)
-			m.Sent, m.from = time.Unix(0, int64(a.Uint64(24))), a.Uint64(32)
-			return m, nil
-		}
-		if !errors.Is(err, cserr.Interrupt) {
-			return Message{}, call.Failed(err, reasons, "msg: receive from %q", q.name)
-		}
-		// This call was interrupted, or another one, and all with it.
-	}
-	return Message{}, call.Failed(ctx.Err(), reasons, "msg: receive from %q", q.name)
-}
-
-// receive waits for a message. When ctx ends it has the service end the wait: if a message is on its way, it is not lost.
-func (q *Queue) receive(ctx context.Context) (ais.Answer, error) {
-	waits, done := context.WithCancel(context.Background())
-	interrupted := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		defer close(interrupted)
-		for waits.Err() == nil {
-			_, err := q.c.c.Do(waits, ais.New(reqCancel, 296).Name(16, q.name).Uint32(280, q.id))
-			if err == nil || !errors.Is(err, cserr.NotExist) || call.Pause(waits, cancelPause) != nil {
-				return
-			}
-		}
-	})
-	a, err := q.c.c.Wait(context.WithoutCancel(ctx), ais.New(reqGet, 296).Name(16, q.name).Uint32(280, q.id).Uint64(288, forever))
-	if done(); !stop() {
-		<-interrupted
-	}
-	return a, err
 }

@@ -8,6 +8,7 @@ enum {
 	SEND_ASYNC, GET, DATA_FREE, CANCEL, SEND_RECEIVE, REPLY, REPLY_ASYNC, THRESHOLDS_SET, THRESHOLDS_GET,
 };
 enum { OPENED = 25, TRACKED, DELIVERED, RECEIVED };
+enum { PEEK = 29, ACKNOWLEDGE };
 
 #define PRIORITIES (SA_MSG_MESSAGE_LOWEST_PRIORITY + 1)
 #define MESSAGE 304 /* bytes of a message without its data */
@@ -446,9 +447,9 @@ EXPORT SaAisErrorT saMsgMessageReplyAsync(SaMsgHandleT handle, SaInvocationT inv
 	return send_message(handle, REPLY_ASYNC, request, sizeof(request), 16, message);
 }
 
-/* wait_message waits for a message, which stands at an offset of the reply. sent and sender may be NULL. */
+/* wait_message waits for a message, which stands at an offset of the reply. sent, sender and receipt may be NULL. */
 static SaAisErrorT wait_message(const struct iovec *iov, unsigned int iovcnt, size_t at, SaMsgMessageT *message, SaTimeT *sent,
-	SaMsgSenderIdT *sender)
+	SaMsgSenderIdT *sender, SaMsgReceiptT *receipt)
 {
 	size_t room = at + MESSAGE + MESSAGE_MAX, whole = 0;
 	unsigned char *reply = malloc(room);
@@ -464,11 +465,18 @@ static SaAisErrorT wait_message(const struct iovec *iov, unsigned int iovcnt, si
 		*sent = (SaTimeT)get64(reply, 24);
 	if (error == SA_AIS_OK && sender != NULL)
 		*sender = get64(reply, 32);
+	if (error == SA_AIS_OK && receipt != NULL)
+		*receipt = get64(reply, 336);
 	pthread_cleanup_pop(1);
 	return error;
 }
 
-EXPORT SaAisErrorT saMsgMessageGet(SaMsgQueueHandleT queue, SaMsgMessageT *message, SaTimeT *sent, SaMsgSenderIdT *sender, SaTimeT timeout)
+/* known translates the result of a service that does not know a request. */
+static SaAisErrorT known(SaAisErrorT error) { return error == SA_AIS_ERR_INVALID_PARAM ? SA_AIS_ERR_NOT_SUPPORTED : error; }
+
+/* receive takes the next message. With a receipt it leaves the message in the queue. */
+static SaAisErrorT receive(SaMsgQueueHandleT queue, SaMsgMessageT *message, SaTimeT *sent, SaMsgSenderIdT *sender, SaMsgReceiptT *receipt,
+	SaTimeT timeout)
 {
 	unsigned char request[296] = { 0 };
 	struct iovec iov = { request, sizeof(request) };
@@ -480,12 +488,34 @@ EXPORT SaAisErrorT saMsgMessageGet(SaMsgQueueHandleT queue, SaMsgMessageT *messa
 	error = (SaAisErrorT)shim_get(queue, SHIM_SA_QUEUE, &o);
 	if (error != SA_AIS_OK)
 		return error;
-	legacy_head(request, GET, sizeof(request));
+	legacy_head(request, receipt != NULL ? PEEK : GET, sizeof(request));
 	saf_name(request, 16, saf_opened(o)->name);
 	set32(request, 280, (uint32_t)saf_opened(o)->id);
 	set64(request, 288, (uint64_t)timeout);
 	shim_put(o);
-	return wait_message(&iov, 1, 40, message, sent, sender);
+	error = wait_message(&iov, 1, 40, message, sent, sender, receipt);
+	return receipt != NULL ? known(error) : error;
+}
+
+EXPORT SaAisErrorT saMsgMessageGet(SaMsgQueueHandleT queue, SaMsgMessageT *message, SaTimeT *sent, SaMsgSenderIdT *sender, SaTimeT timeout)
+{
+	return receive(queue, message, sent, sender, NULL, timeout);
+}
+
+EXPORT SaAisErrorT saMsgMessagePeek(SaMsgQueueHandleT queue, SaMsgMessageT *message, SaTimeT *sent, SaMsgSenderIdT *sender,
+	SaMsgReceiptT *receipt, SaTimeT timeout)
+{
+	return receipt == NULL ? SA_AIS_ERR_INVALID_PARAM : receive(queue, message, sent, sender, receipt, timeout);
+}
+
+EXPORT SaAisErrorT saMsgMessageAcknowledge(SaMsgQueueHandleT queue, SaMsgReceiptT receipt)
+{
+	unsigned char request[296] = { 0 }, reply[LEGACY_REPLY_HEAD];
+
+	if (receipt == 0)
+		return SA_AIS_ERR_INVALID_PARAM;
+	set64(request, 288, receipt);
+	return known(ask_queue(queue, ACKNOWLEDGE, request, sizeof(request), reply, sizeof(reply)));
 }
 
 EXPORT SaAisErrorT saMsgMessageSendReceive(SaMsgHandleT handle, const SaNameT *destination, const SaMsgMessageT *message,
@@ -507,7 +537,7 @@ EXPORT SaAisErrorT saMsgMessageSendReceive(SaMsgHandleT handle, const SaNameT *d
 	set64(request, 280, (uint64_t)timeout);
 	set64(request, 288, reply->data != NULL ? reply->size : 0);
 	iov[1] = shim_bytes(message->data, message->size);
-	return wait_message(iov, 2, 32, reply, sent, NULL);
+	return wait_message(iov, 2, 32, reply, sent, NULL, NULL);
 }
 
 /* --- limits --- */

@@ -21,7 +21,8 @@ var saForum = map[string]struct{ soname, node, plain, newer, functions string }{
 	"SaEvt":  {"3", "OPENAIS_EVT_B.01.01", "saEvtEventAllocate", "SAFORUM_EVT_B.03.01", "saEvtEventPatternFree saEvtLimitGet"},
 	"SaLck":  {"3", "OPENAIS_LCK_B.01.01", "saLckLimitGet saLckLockPurge saLckOptionCheck saLckResourceClose saLckResourceLock", "", ""},
 	"SaMsg": {"4", "OPENAIS_MSG_B.01.01", "saMsgLimitGet saMsgMessageDataFree saMsgMessageSendReceive saMsgMetadataSizeGet " +
-		"saMsgQueueCapacityThresholdsGet saMsgQueueCapacityThresholdsSet saMsgQueueGroupNotificationFree saMsgQueueRetentionTimeSet", "", ""},
+		"saMsgQueueCapacityThresholdsGet saMsgQueueCapacityThresholdsSet saMsgQueueGroupNotificationFree saMsgQueueRetentionTimeSet",
+		"COROSYNC_MSG_ACK_1.0", "saMsgMessagePeek saMsgMessageAcknowledge"},
 	"SaTmr": {"3", "OPENAIS_TMR_A.01.01", "saTmrFinalize", "", ""},
 }
 

@@ -186,7 +186,17 @@ func (m *members) failure(r message, result cserr.Error) response {
 	return reply(r.id()+1, result, size)
 }
 
+func (m *members) needsNoQuorum(r message) bool { return r.id() == clmTrackStop }
+
 func (m *members) request(c *client, r message) {
+	if m.needsNoQuorum(r) {
+		m.serve(c, r)
+		return
+	}
+	c.whenCurrent(r, func() { m.serve(c, r) })
+}
+
+func (m *members) serve(c *client, r message) {
 	switch r.id() {
 	case clmTrack:
 		m.track(c, r)

@@ -1,8 +1,6 @@
 package openais
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/handover"
@@ -48,6 +46,7 @@ const (
 type events struct {
 	host     *Host
 	channels *evt.State
+	replays  evt.Replays
 	clock
 }
 
@@ -106,6 +105,9 @@ func (s *events) simple(c *client, r message, change evt.Request) {
 	c.change(r, change.Append(), func(b []byte) { c.fail(r, parseEvt(b).Error) }, nil)
 }
 
+// needsNoQuorum includes fetches: the library is notified of an event only once, so a refusal would block the mailbox for good.
+func (s *events) needsNoQuorum(r message) bool { return r.id() == evtFetch || r.id() == evtUnsubscribe }
+
 func (s *events) request(c *client, r message) {
 	own := s.of(c)
 	switch r.id() {
@@ -138,7 +140,9 @@ func (s *events) request(c *client, r message) {
 			c.fail(r, cserr.InvalidParam)
 			return
 		}
-		s.mail(c, own, func() { c.fail(r, own.box.Subscribe(uint64(r.u32(16)), r.u64(24), filters)) })
+		c.whenCurrent(r, func() {
+			s.mail(c, own, func() { c.fail(r, own.box.Subscribe(uint64(r.u32(16)), r.u64(24), filters)) })
+		})
 	case evtUnsubscribe:
 		c.fail(r, own.box.Unsubscribe(uint64(r.u32(16)), r.u64(24)))
 	case evtPublish:
@@ -230,10 +234,13 @@ func (s *events) publish(c *client, r message) {
 
 // published is called with each event on each node.
 func (s *events) published(channel uint64, e *evt.Event) {
-	for _, id := range slices.Sorted(maps.Keys(s.host.clients)) {
-		c := s.host.clients[id]
+	deliver := (*evt.Mailbox).Deliver
+	if s.replays.Repeated(e) {
+		deliver = (*evt.Mailbox).Replay
+	}
+	for _, c := range s.host.clients {
 		if own, ok := c.own.(*evtClient); ok {
-			s.mail(c, own, func() { own.box.Deliver(channel, e) })
+			s.mail(c, own, func() { deliver(own.box, channel, e) })
 		}
 	}
 }
@@ -293,16 +300,35 @@ func (s *events) gone(*client)          {}
 
 // lost opens again what the client had open.
 func (s *events) lost(c *client) {
-	for _, o := range s.of(c).opens {
-		c.send(evt.Request{Op: evt.Attach, ID: o.channel, Name: o.name}.Append())
+	own := s.of(c)
+	for handle, o := range own.opens {
+		c.reattach(evt.Request{Op: evt.Attach, ID: o.channel, Name: o.name}.Append(), func(b []byte) {
+			if parseEvt(b).Error != cserr.OK {
+				s.revoke(c, own, handle)
+			}
+		})
 	}
 }
 
-// loaded looks for events that were published while this node was away, and are kept.
+// revoke invalidates the handle of a channel that has ceased to exist. A subscriber makes no call that could fail, so it is
+// disconnected.
+func (s *events) revoke(c *client, own *evtClient, handle uint64) {
+	if own.box.Subscribed(handle) {
+		s.host.out.Drop(c.id)
+	}
+	delete(own.opens, handle)
+	own.box.Close(handle)
+}
+
+// loaded reports the gap to all subscribers, and then delivers the missed events that are still kept.
 func (s *events) loaded() {
+	s.replays.Loaded()
 	for _, c := range s.host.clients {
 		if own, ok := c.own.(*evtClient); ok {
-			s.mail(c, own, own.box.Renew)
+			s.mail(c, own, func() {
+				own.box.Gap()
+				own.box.Renew()
+			})
 		}
 	}
 }

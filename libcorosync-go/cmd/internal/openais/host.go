@@ -294,7 +294,7 @@ func (h *Host) take(id uint64, r []byte) {
 		}
 		c.release()
 		c.room = len(r)
-		if _, alone := h.service.(local); !alone && !h.server.Cluster().Quorum {
+		if h.needsQuorum(r) && !h.server.Cluster().Quorum {
 			c.fail(r, cserr.TryAgain)
 			return
 		}

@@ -2,6 +2,7 @@ package openais
 
 import (
 	"math"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -48,6 +49,13 @@ const (
 	msgReceived
 )
 
+// Requests that openais does not have. Release 06049e7 responds to them with InvalidParam.
+const (
+	msgPeek = 29 + iota
+	msgAcknowledge
+	msgReturn // undoes the last msgGet of a queue
+)
+
 const (
 	// msgMessage is a message without its data.
 	msgMessage = 304
@@ -71,6 +79,7 @@ type msgClient struct {
 	tracks  map[string]uint32 `handover:"tracks"`  // flags by the name of a group
 	getter  *getter           `handover:"-"`       // waits
 	replies map[uint64]*asker `handover:"replies"` // by the id in the state
+	revoked map[uint64]bool   `handover:"-"`       // the queues that could not be re-attached
 }
 
 // msgOpening is a queue that a client has open.
@@ -84,6 +93,10 @@ type msgOpening struct {
 	// asking says that a message is being taken, again that one has come since.
 	asking bool `handover:"asking"`
 	again  bool `handover:"again"`
+	// announced counts the receive callbacks whose messages have not been taken.
+	announced int `handover:"-"`
+	// last is the message for msgReturn.
+	last *msg.Message `handover:"-"`
 }
 
 // getter is a thread that waits for a message.
@@ -112,6 +125,7 @@ func deadline(d int64) int64 {
 func newQueues(h *Host) *queues {
 	s := &queues{host: h, opens: make(map[uint64]*msgOpening)}
 	s.table = msg.New(h.server.Tell, s.regrouped)
+	s.table.Protocol = h.server.Protocol
 	s.clock = clock{host: h, due: s.table.Due, tick: func(now int64) []byte { return msg.Request{Op: msg.Tick, Now: now}.Append() }}
 	return s
 }
@@ -127,7 +141,7 @@ func (s *queues) failure(r message, result cserr.Error) response {
 		size = 144
 	case msgTrack:
 		size = msgTrackBy
-	case msgGet:
+	case msgGet, msgPeek:
 		size = 344
 	case msgSendReceive:
 		size = 336
@@ -139,7 +153,7 @@ func (s *queues) failure(r message, result cserr.Error) response {
 
 func (s *queues) of(c *client) *msgClient {
 	if c.own == nil {
-		c.own = &msgClient{tracks: make(map[string]uint32), replies: make(map[uint64]*asker)}
+		c.own = &msgClient{tracks: make(map[string]uint32), replies: make(map[uint64]*asker), revoked: make(map[uint64]bool)}
 	}
 	return c.own.(*msgClient)
 }
@@ -165,6 +179,8 @@ func (s *queues) opened(c *client, id uint32) *msgOpening {
 	return nil
 }
 
+func (s *queues) needsNoQuorum(r message) bool { return r.id() == msgCancel || r.id() == msgTrackStop }
+
 func (s *queues) request(c *client, r message) {
 	own := s.of(c)
 	switch r.id() {
@@ -185,7 +201,10 @@ func (s *queues) request(c *client, r message) {
 			c.fail(r, cserr.NotExist)
 			return
 		}
-		s.forget(o, cserr.BadHandle)
+		delete(s.opens, o.id)
+		for _, g := range slices.Clone(o.waiting) {
+			s.expire(g, cserr.BadHandle) // one may still get the message that is in flight
+		}
 		s.simple(c, r, msg.Request{Op: msg.Close, ID: o.id})
 	case msgStatus, msgTrack:
 		c.change(r, msg.Request{Op: msg.Barrier}.Append(), func([]byte) {
@@ -214,8 +233,12 @@ func (s *queues) request(c *client, r message) {
 		s.simple(c, r, msg.Request{Op: msg.Remove, Name: r.name(16), Queue: r.name(280)})
 	case msgGroupDelete:
 		s.simple(c, r, msg.Request{Op: msg.Delete, Name: r.name(16)})
-	case msgGet:
+	case msgGet, msgPeek:
 		s.get(c, own, r)
+	case msgAcknowledge:
+		s.acknowledge(c, r)
+	case msgReturn:
+		s.putBack(c, r)
 	case msgCancel:
 		s.cancel(c, r)
 	case msgNotificationFree, msgDataFree:
@@ -227,16 +250,7 @@ func (s *queues) request(c *client, r message) {
 		}
 		s.simple(c, r, msg.Request{Op: msg.Thresholds, ID: uint64(r.u32(280)), Values: values})
 	case msgThresholdsGet:
-		q := s.table.Opened(uint64(r.u32(280)))
-		if q == nil || s.opened(c, r.u32(280)) == nil {
-			c.fail(r, cserr.NotExist)
-			return
-		}
-		b := s.failure(r, cserr.OK)
-		for i, v := range q.Thresholds {
-			b.u64(24+8*i, v)
-		}
-		c.reply(b)
+		c.whenCurrent(r, func() { s.thresholds(c, r) })
 	case msgMetadataSize:
 		c.fail(r, cserr.OK)
 	case msgLimit:
@@ -244,6 +258,19 @@ func (s *queues) request(c *client, r message) {
 	default:
 		s.sends(c, own, r)
 	}
+}
+
+func (s *queues) thresholds(c *client, r message) {
+	q := s.table.Opened(uint64(r.u32(280)))
+	if q == nil || s.opened(c, r.u32(280)) == nil {
+		c.fail(r, cserr.NotExist)
+		return
+	}
+	b := s.failure(r, cserr.OK)
+	for i, v := range q.Thresholds {
+		b.u64(24+8*i, v)
+	}
+	c.reply(b)
 }
 
 // sends serves the requests that have a message.
@@ -305,6 +332,7 @@ func (s *queues) open(c *client, r message, done func(result cserr.Error, id uin
 		a := parseMsg(b)
 		if a.Error == cserr.OK {
 			s.opens[a.ID] = &msgOpening{client: c, id: a.ID, library: r.u64(16), name: change.Name, callback: flags&callback != 0}
+			delete(s.of(c).revoked, a.ID)
 		}
 		done(a.Error, a.ID)
 	}, func(b []byte) {
@@ -312,22 +340,30 @@ func (s *queues) open(c *client, r message, done func(result cserr.Error, id uin
 	})
 }
 
-// waiting tells a program of the messages that have come before it.
+// waiting tells a program of the messages that it has not been told of.
 func (s *queues) waiting(id uint64) {
 	o, q := s.opens[id], s.table.Opened(id)
-	if o == nil || q == nil || !o.callback {
+	if o == nil || q == nil {
 		return
 	}
-	for _, list := range q.Messages {
-		for range list {
-			o.client.tell(reply(msgReceived, cserr.OK, 32).u64(24, o.library))
-		}
+	for range q.Len() - o.announced {
+		o.announce()
+	}
+}
+
+// announce calls the receive callback, if there is one.
+func (o *msgOpening) announce() {
+	if o.callback {
+		o.announced++
+		o.client.tell(reply(msgReceived, cserr.OK, 32).u64(24, o.library))
 	}
 }
 
 // forget ends the waits for a queue.
 func (s *queues) forget(o *msgOpening, why cserr.Error) {
-	delete(s.opens, o.id)
+	if s.opens[o.id] == o {
+		delete(s.opens, o.id)
+	}
 	for _, g := range slices.Clone(o.waiting) {
 		g.end(why)
 	}
@@ -409,6 +445,9 @@ func (s *queues) hand(c *client, st *handover.State) {
 	if st.Value("queues", &opens); !st.Saving() && st.Err() == nil {
 		for _, o := range opens {
 			o.client, s.opens[o.id] = c, o
+			if q := s.table.Opened(o.id); q != nil && o.callback {
+				o.announced = q.Len()
+			}
 		}
 	}
 	var wait struct {
@@ -417,6 +456,10 @@ func (s *queues) hand(c *client, st *handover.State) {
 	}
 	if own.getter != nil {
 		wait.request, wait.until = own.getter.request, own.getter.until
+		if own.getter.peeks() && s.host.server.Protocol() < 2 {
+			// The next process may be one that would serve it as msgGet. Without a queue it fails there.
+			wait.request = message(response(slices.Clone(wait.request)).u32(280, 0))
+		}
 	}
 	if st.Value("get", &wait); !st.Saving() && wait.request != nil {
 		own.getter = &getter{request: wait.request, until: wait.until}
@@ -442,7 +485,11 @@ func (s *queues) get(c *client, own *msgClient, r message) {
 
 func (s *queues) await(c *client, own *msgClient, r message, until int64) {
 	o := s.opens[uint64(r.u32(280))]
-	if o == nil || o.client.uid != c.uid {
+	if r.id() == msgPeek && s.host.server.Protocol() < 2 {
+		c.fail(r, cserr.NotSupported)
+		return
+	}
+	if o == nil || o.client.uid != c.uid || s.stale(c, o) {
 		c.fail(r, cserr.BadHandle)
 		return
 	}
@@ -456,6 +503,32 @@ func (s *queues) await(c *client, own *msgClient, r message, until int64) {
 	s.next(o)
 }
 
+// stale reports whether c belongs to a process that has lost the queue which another process of this node has now.
+func (s *queues) stale(c *client, o *msgOpening) bool {
+	if c.pid == o.client.pid {
+		return false
+	}
+	for _, other := range s.host.clients {
+		if own, ok := other.own.(*msgClient); ok && other.pid == c.pid && own.revoked[o.id] {
+			return true
+		}
+	}
+	return false
+}
+
+// watch ends the waits that were extended for a message in flight, once the quorum for that is gone.
+func (s *queues) watch() {
+	s.clock.watch()
+	if s.host.server.Current() || s.host.server.Cluster().Quorum {
+		return
+	}
+	for _, c := range s.host.clients {
+		if own, ok := c.own.(*msgClient); ok && own.getter != nil && own.getter.over != 0 {
+			own.getter.end(own.getter.over)
+		}
+	}
+}
+
 // expire ends a wait. A message that is being taken for this thread still counts.
 func (s *queues) expire(g *getter, why cserr.Error) {
 	if g.over == 0 {
@@ -465,6 +538,8 @@ func (s *queues) expire(g *getter, why cserr.Error) {
 		g.end(why)
 	}
 }
+
+func (g *getter) peeks() bool { return g.request.id() == msgPeek }
 
 // end answers a thread without a message.
 func (g *getter) end(why cserr.Error) {
@@ -494,36 +569,91 @@ func (s *queues) next(o *msgOpening) {
 		return
 	}
 	o.asking, o.again = true, false
-	if o.client.then(msg.Request{Op: msg.Get, ID: o.id}.Append(), func(b []byte) { s.taken(o, parseMsg(b)) }) != nil {
+	change := msg.Request{Op: msg.Get, ID: o.id}
+	if o.waiting[0].peeks() {
+		change.Op, change.Time = msg.Peek, msg.NewReceipt(rand.Uint64())
+	}
+	if o.client.then(change.Append(), func(b []byte) { s.taken(o, change.Op == msg.Peek, parseMsg(b)) }) != nil {
 		o.asking = false
-		o.waiting[0].end(cserr.TryAgain)
+		for _, g := range slices.Clone(o.waiting) {
+			g.end(cserr.TryAgain)
+		}
 	}
 }
 
-// taken is called with the next message, or without one.
-func (s *queues) taken(o *msgOpening, a msg.Answer) {
-	if o.asking = false; a.Error != cserr.OK { // somebody else has the queue now
+// taken is called with the next message, or without one. The thread that it was for may have gone.
+func (s *queues) taken(o *msgOpening, peeked bool, a msg.Answer) {
+	o.asking = false
+	wanted := len(o.waiting) > 0 && o.waiting[0].peeks() == peeked
+	switch {
+	case peeked && a.Error == cserr.InvalidParam: // the group has fallen back to protocol 1
+		if wanted {
+			o.waiting[0].end(cserr.NotSupported)
+		}
+	case a.Error != cserr.OK: // somebody else has the queue now
 		s.forget(o, cserr.BadHandle)
 		return
-	}
-	if a.Message != nil {
-		if len(o.waiting) == 0 { // the thread has gone
-			o.client.send(msg.Request{Op: msg.Return, ID: o.id, Message: a.Message}.Append())
-			return
-		}
-		g := o.waiting[0]
-		b := write(s.failure(g.request, cserr.OK), 40, a.Message)
-		g.leave()
-		g.client.reply(b.u64(24, uint64(a.Message.Sent)).u64(32, a.Message.ReplyTo))
-		s.next(o)
-		return
+	case a.Message != nil && wanted:
+		s.deliver(o, a.Message)
+	case a.Message != nil && !peeked:
+		o.client.send(msg.Request{Op: msg.Return, ID: o.id, Message: a.Message}.Append())
 	}
 	if len(o.waiting) > 0 && o.waiting[0].over != 0 {
 		o.waiting[0].end(o.waiting[0].over)
 	}
-	if o.again {
+	if o.again || a.Message != nil || a.Error != cserr.OK {
 		s.next(o)
 	}
+}
+
+// deliver responds to the first thread that waits.
+func (s *queues) deliver(o *msgOpening, m *msg.Message) {
+	g := o.waiting[0]
+	b := write(s.failure(g.request, cserr.OK), 40, m).u64(24, uint64(m.Sent)).u64(32, m.Waiter())
+	if g.peeks() {
+		b.u64(336, m.Receipt())
+	} else {
+		o.last, o.announced = m, max(o.announced-1, 0)
+	}
+	g.leave()
+	g.client.reply(b)
+}
+
+func (s *queues) acknowledge(c *client, r message) {
+	o := s.opened(c, r.u32(280))
+	switch {
+	case o == nil:
+		c.fail(r, cserr.BadHandle)
+		return
+	case r.u64(288) == 0:
+		c.fail(r, cserr.InvalidParam)
+		return
+	}
+	applied := func(b []byte) cserr.Error {
+		a := parseMsg(b)
+		switch {
+		case a.Error == cserr.InvalidParam: // protocol 1
+			return cserr.NotSupported
+		case a.Error == cserr.NotExist:
+			return cserr.BadHandle
+		case a.ID != 0:
+			o.announced = max(o.announced-1, 0)
+		}
+		return a.Error
+	}
+	change := msg.Request{Op: msg.Acknowledge, ID: o.id, Time: int64(r.u64(288))}
+	c.change(r, change.Append(), func(b []byte) { c.fail(r, applied(b)) }, func(b []byte) { applied(b) })
+}
+
+// putBack returns the message of a cancelled receive to the head of its queue.
+func (s *queues) putBack(c *client, r message) {
+	o := s.opened(c, r.u32(280))
+	if o == nil || o.last == nil {
+		c.fail(r, cserr.NotExist)
+		return
+	}
+	s.simple(c, r, msg.Request{Op: msg.Return, ID: o.id, Message: o.last})
+	o.last = nil
 }
 
 // cancel ends the waits of a program.
@@ -643,9 +773,7 @@ func (s *queues) event(c *client, b []byte) {
 	}
 	if e.Message == nil {
 		if o := s.opens[e.ID]; o != nil {
-			if o.callback {
-				c.tell(reply(msgReceived, cserr.OK, 32).u64(24, o.library))
-			}
+			o.announce()
 			s.next(o)
 		}
 		return
@@ -682,9 +810,28 @@ func (s *queues) lost(c *client) {
 	}
 	for _, o := range s.opens {
 		if o.client == c {
-			o.asking = false
-			c.send(msg.Request{Op: msg.Attach, ID: o.id, Name: o.name}.Append())
-			s.next(o)
+			o.asking, o.last = false, nil
+			c.reattach(msg.Request{Op: msg.Attach, ID: o.id, Name: o.name}.Append(), func(b []byte) { s.reattached(o, parseMsg(b).Error) })
 		}
 	}
+	if g := own.getter; g != nil && g.over != 0 {
+		g.end(g.over)
+	}
+}
+
+// reattached catches up with the messages that came during the partition. If the queue has been removed or taken meanwhile, the
+// receive callback is called once more, so that a client that only waits for callbacks gets the error too.
+func (s *queues) reattached(o *msgOpening, result cserr.Error) {
+	if s.opens[o.id] != o { // closed meanwhile, or opened by another client of this node
+		s.forget(o, cserr.BadHandle)
+		return
+	}
+	if result != cserr.OK {
+		s.of(o.client).revoked[o.id] = true
+		s.forget(o, cserr.BadHandle)
+		o.announce()
+		return
+	}
+	s.waiting(o.id)
+	s.next(o)
 }
