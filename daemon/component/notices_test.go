@@ -185,7 +185,7 @@ func TestWatchdogSurvivesHandOver(t *testing.T) {
 	}
 	c.current.close()
 	must(t, unix.Close(c.door))
-	restored, err := handover.Restore(saved.Bytes(), files)
+	restored, err := handover.Open(saved.Bytes(), files)
 	must(t, err)
 	r.Hand(restored)
 	must(t, restored.Finish())
