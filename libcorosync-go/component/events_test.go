@@ -2,6 +2,7 @@ package component
 
 import (
 	"context"
+	"encoding/json"
 	"net"
 	"slices"
 	"strconv"
@@ -9,15 +10,13 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/corosync-go/corosync/libcorosync-go/component/snapshot"
 )
 
 // ticker counts changes, and tells the count to every client that has made one.
 type ticker struct {
-	Count   int                  `json:"count"`
-	Clients []Client             `json:"clients"`
-	tell    func(Client, []byte) `json:"-"`
+	Count   int      `json:"count"`
+	Clients []Client `json:"clients"`
+	tell    func(Client, []byte)
 }
 
 func (s *ticker) Change(by Client, _ []byte) []byte {
@@ -35,8 +34,8 @@ func (s *ticker) Gone(c Client) {
 }
 
 func (s *ticker) Ask([]byte) []byte     { return nil }
-func (s *ticker) Save() ([]byte, error) { return snapshot.Marshal(s) }
-func (s *ticker) Load(b []byte) error   { return snapshot.Unmarshal(b, s) }
+func (s *ticker) Save() ([]byte, error) { return json.Marshal(s) }
+func (s *ticker) Load(b []byte) error   { return json.Unmarshal(b, s) }
 
 // runTicker returns once the member has the state.
 func runTicker(t *testing.T, process uint32, l net.Listener) (stop func()) {
