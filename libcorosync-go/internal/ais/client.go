@@ -128,6 +128,9 @@ func (c *Client) Run(ctx context.Context, handle func(event Answer) error) error
 	})
 }
 
+// Connected reports, without waiting, whether the service is still there. It must not run concurrently with Close.
+func (c *Client) Connected() bool { return c.main.Connected() }
+
 // Close ends the connections. Calls that wait return.
 func (c *Client) Close() error {
 	c.mu.Lock()
