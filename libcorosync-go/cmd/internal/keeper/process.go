@@ -1,0 +1,110 @@
+package keeper
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// process is signalled through its pidfd, because its ID may be reused at any time.
+type process struct{ pid, pidfd int }
+
+func (p process) signal(s unix.Signal) error { return unix.PidfdSendSignal(p.pidfd, s, nil, 0) }
+
+func (p process) close() { _ = unix.Close(p.pidfd) }
+
+// killTree kills p and its descendants, and returns those that were signalled. It closes the others.
+func (p process) killTree() []process {
+	// A stopped process neither forks nor reaps, so its list of children is stable.
+	if p.signal(unix.SIGSTOP) != nil {
+		p.close()
+		return nil
+	}
+	killed := killChildren(p.pid)
+	_ = p.signal(unix.SIGKILL) // it can only have exited meanwhile
+	return append(killed, p)
+}
+
+func killChildren(parent int) (killed []process) {
+	for _, pid := range children(parent) {
+		if pid == os.Getpid() {
+			continue
+		}
+		pidfd, err := unix.PidfdOpen(pid, 0)
+		if err != nil {
+			continue
+		}
+		if p := (process{pid, pidfd}); parentOf(pid) == parent {
+			killed = append(killed, p.killTree()...)
+		} else {
+			p.close()
+		}
+	}
+	return killed
+}
+
+// killAll kills the processes with their descendants, and waits for their exit.
+func killAll(roots []process) {
+	var dying []process
+	for _, p := range roots {
+		dying = append(dying, p.killTree()...)
+	}
+	awaitAll(dying)
+}
+
+func awaitAll(dying []process) {
+	for _, p := range dying {
+		for {
+			if _, err := unix.Poll([]unix.PollFd{{Fd: int32(p.pidfd), Events: unix.POLLIN}}, -1); err != unix.EINTR {
+				break
+			}
+		}
+		p.close()
+	}
+}
+
+func children(parent int) (pids []int) {
+	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
+		return scanChildren(parent)
+	}
+	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent))
+	for _, path := range lists {
+		list, _ := os.ReadFile(path)
+		for field := range strings.FieldsSeq(string(list)) {
+			if pid, err := strconv.Atoi(field); err == nil {
+				pids = append(pids, pid)
+			}
+		}
+	}
+	return pids
+}
+
+// scanChildren is for kernels without CONFIG_PROC_CHILDREN.
+func scanChildren(parent int) (pids []int) {
+	entries, _ := os.ReadDir("/proc")
+	for _, entry := range entries {
+		if pid, err := strconv.Atoi(entry.Name()); err == nil && parentOf(pid) == parent {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
+
+// parentOf returns -1 if the process does not exist.
+func parentOf(pid int) int {
+	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:]) // the name may contain anything
+	if len(fields) < 2 {
+		return -1
+	}
+	parent, err := strconv.Atoi(string(fields[1]))
+	if err != nil {
+		return -1
+	}
+	return parent
+}
