@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keeper"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
@@ -44,6 +45,12 @@ const (
 	amfTracked
 )
 
+// Requests that release 06049e7 does not have.
+const (
+	amfLease = 32 + iota
+	amfToken
+)
+
 // Bits of SaAmfCSIFlagsT, and values of SaAmfCSITransitionDescriptorT.
 const (
 	addOne, targetOne = 1, 2
@@ -71,23 +78,30 @@ type manager struct {
 	seen    string        // the configuration of all, when it was looked at last
 	over    chan struct{} // closed when the programs have ended; nil: they may run
 	ended   bool          // it has been closed
+	left    chan struct{} // closed when the state no longer has the agent; nil unless leave waits for that
+
+	leased   func() bool
+	deadline time.Duration // of the lease, as the keepers know it
+	deferred []func()      // assignments that wait for a lease
 }
 
 // running is what there is of a component on this node.
 type running struct {
-	life      amf.Life // that has been dealt with
-	busy      bool     // a command runs
-	group     int      // process that has been started, as launcher.clean wants it
-	processes []int    // others, as descriptors
-	watched   map[int]amf.Recovery
-	asked     uint64 // call that wants the program to end
-	over      bool   // it has ended, does not want to, or has taken too long
+	life    amf.Life          // that has been dealt with
+	busy    bool              // a command runs
+	keeper  *keeper.Keeper    // has its processes; may be nil
+	ending  *keeper.Keeper    // had them, while the cleanup command runs
+	client  *client           // that has registered it
+	tokens  map[string]uint64 // of its active assignments, by part
+	watched map[int]amf.Recovery
+	asked   uint64 // call that wants the program to end
+	over    bool   // it has ended, does not want to, or has taken too long
 }
 
-func (r *running) exists() bool { return r.group != 0 || len(r.processes) > 0 }
+func (r *running) exists() bool { return r.keeper != nil }
 
 func newManager(h *Host) *manager {
-	m := &manager{host: h, launcher: newLauncher(), running: make(map[string]*running), checks: make(map[checkKey]*check)}
+	m := &manager{host: h, leased: h.leased, launcher: newLauncher(), running: make(map[string]*running), checks: make(map[checkKey]*check)}
 	m.plan = amf.New(h.server.Tell)
 	return m
 }
@@ -160,7 +174,7 @@ func (m *manager) watch() {
 		return
 	}
 	if !m.host.server.Cluster().Quorum {
-		m.halt() // others may do the work already
+		m.halt("there is no quorum")
 		return
 	}
 	lives, joined := m.plan.Lives(m.agent.local.Client())
@@ -168,8 +182,10 @@ func (m *manager) watch() {
 		m.join()
 		return
 	}
-	for _, l := range lives {
-		m.follow(l)
+	if m.leased() { // otherwise a keeper would kill at once what it has started
+		for _, l := range lives {
+			m.follow(l)
+		}
 	}
 	if wait, ok := m.plan.Waits(); ok && !m.timing {
 		m.timing = true
@@ -214,6 +230,13 @@ func (m *manager) finish() {
 		m.ended = true
 		close(m.over)
 	}
+	if m.left == nil {
+		return
+	}
+	if _, joined := m.plan.Lives(m.agent.local.Client()); !joined || !m.host.server.Cluster().Quorum {
+		close(m.left)
+		m.left = nil
+	}
 }
 
 // terminates asks a program to end, and says whether it may still do so. A connection that others have given up is not asked.
@@ -251,7 +274,7 @@ func (m *manager) terminates(r *running) bool {
 func (m *manager) of(name string) *running {
 	r := m.running[name]
 	if r == nil {
-		r = &running{watched: make(map[int]amf.Recovery)}
+		r = &running{watched: make(map[int]amf.Recovery), tokens: make(map[string]uint64)}
 		m.running[name] = r
 	}
 	return r
@@ -276,29 +299,16 @@ func (m *manager) follow(l amf.Life) {
 
 // begin starts a component. It has to register in time.
 func (m *manager) begin(l amf.Life, r *running) {
-	r.busy = true
-	go func() {
-		pid, err := m.launcher.start(l.Component)
-		m.host.server.Do(func() {
-			r.busy, r.group = false, pid
-			if err != nil {
-				m.warn("%s is not started: %v", l.Name, err)
-				m.fail(l.Name, l.Number, amf.NoRecommendation)
-			}
-			m.watch()
-		})
-		if err != nil {
-			return
-		}
-		if status := ended(pid); status != 0 {
-			m.host.server.Do(func() {
-				if r.life.Number == l.Number && m.presence(l.Name) == amf.Starting {
-					m.warn("%s has ended with status %d before it has registered", l.Name, status)
-					m.fail(l.Name, l.Number, amf.NoRecommendation)
-				}
-			})
-		}
-	}()
+	cmd := command(l.Component, l.Start)
+	err := cmd.Err
+	if err == nil {
+		err = m.keep(l, r, cmd)
+	}
+	if err != nil {
+		m.warn("%s is not started: %v", l.Name, err)
+		m.fail(l.Name, l.Number, amf.NoRecommendation)
+		return
+	}
 	m.host.after(l.StartTime, func() {
 		if r.life.Number == l.Number && m.presence(l.Name) == amf.Starting {
 			m.warn("%s has not registered within %v", l.Name, l.StartTime)
@@ -320,27 +330,35 @@ func (m *manager) fail(name string, number uint64, recovery amf.Recovery) {
 // end ends what is left of a component.
 func (m *manager) end(c *amf.Component, r *running, done func()) {
 	m.endChecks(c.Name)
-	group, processes := r.group, r.processes
-	r.busy, r.group, r.processes = true, 0, nil
+	k := r.keeper
+	r.busy, r.keeper, r.ending = true, nil, k
 	clear(r.watched)
 	go func() {
-		err := m.launcher.clean(c, group, processes)
+		err := m.launcher.clean(c, k)
 		m.host.server.Do(func() {
 			if err != nil {
 				m.warn("the command that cleans %s: %v", c.Name, err)
 			}
-			r.busy = false
+			r.busy, r.ending, r.client = false, nil, nil
+			clear(r.tokens)
 			done()
 			m.watch()
 		})
 	}()
 }
 
-// halt ends all programs at once.
-func (m *manager) halt() {
+// halt kills all components now. Their cleanup commands run afterwards, because other nodes do not wait for those.
+func (m *manager) halt(reason string) {
 	for _, r := range m.running {
-		if l := r.life; !r.busy && r.exists() {
-			m.warn("%s is ended: there is no quorum", l.Name)
+		if r.ending != nil {
+			r.ending.Kill()
+		}
+		if !r.exists() {
+			continue
+		}
+		r.keeper.Kill()
+		if l := r.life; !r.busy {
+			m.warn("%s is ended: %s", l.Name, reason)
 			m.end(l.Component, r, func() { m.fail(l.Name, l.Number, amf.ComponentRestart) })
 		}
 	}
@@ -358,12 +376,34 @@ func (m *manager) leave() {
 		m.watch()
 	})
 	<-m.over
+	m.depart()
+}
+
+// departTimeout bounds the wait for the other nodes to learn that the agent has left.
+const departTimeout = time.Second
+
+// depart removes the agent from the state, so that other nodes take over without waiting for the lease.
+func (m *manager) depart() {
+	left := make(chan struct{})
+	m.host.server.Do(func() {
+		if m.agent.local == nil || m.left != nil {
+			close(left)
+			return
+		}
+		m.left = left
+		m.agent.local.Leave()
+		m.finish()
+	})
+	select {
+	case <-left:
+	case <-time.After(departTimeout):
+	}
 }
 
 func (m *manager) failure(r message, result cserr.Error) response {
 	size := responseHead
 	switch r.id() {
-	case amfRole:
+	case amfRole, amfToken:
 		size += 8
 	case amfTrack:
 		size = trackHead
@@ -379,11 +419,11 @@ func (m *manager) request(c *client, r message) {
 			c.fail(r, cserr.NotSupported) // by way of a proxy
 			return
 		}
-		m.change(c, r, amf.Request{Op: amf.Register, Name: name}, func(result cserr.Error) {
-			if fd, err := unix.PidfdOpen(c.pid, 0); result == cserr.OK && err == nil {
-				m.of(name).processes = append(m.of(name).processes, fd)
-			}
-		})
+		m.register(c, r, name)
+	case amfLease:
+		c.reply(m.host.leaseResponse(r))
+	case amfToken:
+		m.token(c, r, name, string(r.name(280)))
 	case amfUnregister:
 		m.change(c, r, amf.Request{Op: amf.Unregister, Name: name}, nil)
 	case amfReport:
@@ -397,12 +437,7 @@ func (m *manager) request(c *client, r message) {
 		}
 		m.change(c, r, amf.Request{Op: amf.Respond, Number: r.u64(16), Error: cserr.Error(r.u32(24))}, nil)
 	case amfRole:
-		role := m.plan.Role(name, string(r.name(280)))
-		if role == amf.None {
-			c.fail(r, cserr.NotExist)
-			return
-		}
-		c.reply(m.failure(r, cserr.OK).u32(24, uint32(role)))
+		c.whenCurrent(r, func() { m.role(c, r, name, string(r.name(280))) })
 	case amfCheckStart:
 		c.fail(r, m.startCheck(c, name, string(r.name(280)), r.u32(320), amf.Recovery(r.u32(328))))
 	case amfCheckConfirm:
@@ -414,7 +449,7 @@ func (m *manager) request(c *client, r message) {
 	case amfUnwatch:
 		c.fail(r, m.unwatch(name, r.u32(280), int(r.u64(288))))
 	case amfTrack:
-		m.track(c, r)
+		c.whenCurrent(r, func() { m.track(c, r) })
 	case amfTrackStop:
 		c.fail(r, m.untrack(c, name))
 	default:
@@ -433,12 +468,8 @@ func (m *manager) change(c *client, r message, change amf.Request, then func(res
 	}, nil)
 }
 
-// event tells a component its role. It has to answer in time.
-func (m *manager) event(c *client, b []byte) {
-	e, err := amf.ParseEvent(b)
-	if err != nil {
-		return
-	}
+// assign tells a component its role. It has to answer in time.
+func (m *manager) assign(c *client, e amf.Event) {
 	l, ok := m.plan.Find(e.Component, c.local.Client().Node)
 	if !ok {
 		return
@@ -487,8 +518,14 @@ func (m *manager) gone(c *client) {
 	}
 }
 
-// lost needs nothing: this node joins the others anew, and ends what has been running.
-func (m *manager) lost(*client) {}
+// lost kills the components of a client: the other nodes have gone on without them, or the daemon has exited.
+func (m *manager) lost(c *client) {
+	for _, r := range m.running {
+		if r.client == c && r.exists() {
+			r.keeper.Kill()
+		}
+	}
+}
 
 // dialMap connects to the map of the daemon, and waits until it has begun.
 func dialMap(ctx context.Context) (c *cmap.Client, err error) {

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keeper"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/amf"
 )
 
@@ -37,39 +38,14 @@ func command(c *amf.Component, words []string) *exec.Cmd {
 	})
 }
 
-// start starts the program of a component, or a script that does, and returns its number.
-func (l launcher) start(c *amf.Component) (pid int, err error) {
-	done := make(chan struct{})
-	l <- func() {
-		defer close(done)
-		cmd := command(c, c.Start)
-		if err = cmd.Start(); err == nil {
-			pid = cmd.Process.Pid
-			_ = cmd.Process.Release()
-		}
-	}
-	<-done
-	return pid, err
-}
-
-// clean ends what is left of a component: its command does, and then all processes that are known are killed. group is what start
-// has returned, or 0.
-func (l launcher) clean(c *amf.Component, group int, processes []int) (err error) {
+// clean ends what is left of a component: its command does, and then its keeper, which may be nil, kills all processes.
+func (l launcher) clean(c *amf.Component, k *keeper.Keeper) (err error) {
 	if len(c.Clean) > 0 {
 		err = l.run(c, c.CleanTime)
 	}
-	if group != 0 {
-		_ = unix.Kill(-group, unix.SIGKILL)
-		for {
-			if _, err := unix.Wait4(group, nil, 0, nil); !errors.Is(err, unix.EINTR) {
-				break
-			}
-		}
-	}
-	for _, fd := range processes {
-		_ = unix.PidfdSendSignal(fd, unix.SIGKILL, nil, 0)
-		await(fd)
-		unix.Close(fd)
+	if k != nil {
+		k.Kill()
+		k.Wait()
 	}
 	return err
 }

@@ -94,6 +94,8 @@ type client struct {
 	own     any // of the service
 	// unsent are changes that the next process is to make.
 	unsent [][]byte
+	// revoked says that it has lost what it owned with the lease.
+	revoked bool
 }
 
 // pending is a change without an answer.
@@ -266,7 +268,7 @@ func (h *Host) Disconnect(id uint64) {
 		}
 		h.service.gone(c)
 		c.release()
-		c.local.Leave()
+		c.leave()
 	})
 }
 

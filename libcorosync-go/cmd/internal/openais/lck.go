@@ -32,6 +32,14 @@ const (
 	lckUnlocked
 )
 
+// Extensions of the messages of openais 1.1.4.
+const (
+	// lckLimitLease is the limit that stands for the lease. A poll is no new request, because openais does not respond to those.
+	lckLimitLease = 0x4c45415345
+	// lckWithToken is the offset of a flag behind a request for a lock. The grant then has the token appended.
+	lckWithToken = 336
+)
+
 // maxRefused bounds the locks of a client that were not granted. The library knows them until they are unlocked.
 const maxRefused = lck.MaxLocks
 
@@ -43,6 +51,9 @@ type locks struct {
 	host  *Host
 	table *lck.State
 	opens map[uint64]*lckOpening // by the id in the state
+	// deferred are the grants that wait for a lease.
+	deferred map[*lckLocked]bool
+	leased   func() bool
 }
 
 // lckClient is what a connection has.
@@ -57,9 +68,10 @@ type lckClient struct {
 }
 
 type lckOpening struct {
-	client *client `handover:"-"`
-	id     uint64  `handover:"id"`
-	handle uint64  `handover:"handle"`
+	client *client             `handover:"-"`
+	id     uint64              `handover:"id"`
+	handle uint64              `handover:"handle"`
+	locks  map[*lckLocked]bool `handover:"-"`
 }
 
 type lckLocked struct {
@@ -69,6 +81,10 @@ type lckLocked struct {
 	library uint64      `handover:"library"` // the library's id
 	decided func(e lck.Event)
 
+	token uint64 `handover:"token,optional"`
+	// deferred: the lock is granted, but the client is not notified until there is a lease.
+	deferred bool `handover:"deferred,optional"`
+
 	// While decided is not nil, who has asked, how, and until when, in ns since 1970.
 	asker   uint64  `handover:"asker"`
 	request message `handover:"request"`
@@ -76,7 +92,7 @@ type lckLocked struct {
 }
 
 func newLocks(h *Host) *locks {
-	l := &locks{host: h, opens: make(map[uint64]*lckOpening)}
+	l := &locks{host: h, leased: h.leased, opens: make(map[uint64]*lckOpening), deferred: make(map[*lckLocked]bool)}
 	l.table = lck.New(h.server.Tell)
 	return l
 }
@@ -141,6 +157,10 @@ func (s *locks) request(c *client, r message) {
 		}
 		c.change(r, lck.Request{Op: lck.Purge, ID: o.id}.Append(), func(b []byte) { c.fail(r, parseAnswer(b).Error) }, nil)
 	case lckLimit:
+		if s.needsNoQuorum(r) {
+			c.reply(s.host.leaseResponse(r))
+			return
+		}
 		c.reply(s.failure(r, cserr.OK).u64(24, lck.MaxLocks))
 	default:
 		c.fail(r, cserr.InvalidParam)
@@ -153,7 +173,7 @@ func (s *locks) open(c *client, r message, handle uint64, done func(lck.Answer))
 	c.change(r, change.Append(), func(b []byte) {
 		a := parseAnswer(b)
 		if a.Error == cserr.OK {
-			o := &lckOpening{c, a.ID, handle}
+			o := &lckOpening{c, a.ID, handle, make(map[*lckLocked]bool)}
 			s.opens[a.ID], s.of(c).opens[handle] = o, o
 		}
 		done(a)
@@ -185,16 +205,18 @@ func (s *locks) close(c *client, r message) {
 
 func (s *locks) forget(o *lckOpening) {
 	own := s.of(o.client)
-	for _, l := range own.locks {
-		if l.opening == o {
-			s.drop(l)
-		}
+	for l := range o.locks {
+		s.drop(l)
 	}
 	delete(own.opens, o.handle)
 	delete(s.opens, o.id)
 }
 
 func (s *locks) drop(l *lckLocked) {
+	if s.undefer(l) && l.decided != nil { // the state sends no event for a lock that it has granted
+		l.decided(lck.Event{Error: cserr.NotExist})
+	}
+	delete(l.opening.locks, l)
 	own := s.of(l.opening.client)
 	if l.id == 0 && own.locks[l.library] == l {
 		own.refused--
@@ -203,8 +225,11 @@ func (s *locks) drop(l *lckLocked) {
 	delete(own.ids, l.id)
 }
 
+// lckDecided receives the outcome of a request for a lock.
+type lckDecided func(result cserr.Error, status lck.Status, token uint64)
+
 // ask asks for a lock. decided is called once, with the end of the wait.
-func (s *locks) ask(c *client, r message, o *lckOpening, asked func(l *lckLocked, waits bool), decided func(cserr.Error, lck.Status)) {
+func (s *locks) ask(c *client, r message, o *lckOpening, asked func(l *lckLocked, waits bool), decided lckDecided) {
 	change := lck.Request{Op: lck.Lock, ID: o.id, Mode: lck.Mode(r.u32(296)), Flags: lck.Flags(r.u32(304)), Signal: r.u64(312)}
 	// The owner of what is open asks, so that the lock is its own.
 	number, err := o.client.local.Change(change.Append())
@@ -217,19 +242,20 @@ func (s *locks) ask(c *client, r message, o *lckOpening, asked func(l *lckLocked
 	done := func(b []byte) {
 		a := parseAnswer(b)
 		if a.Error != cserr.OK {
-			decided(a.Error, 0)
+			decided(a.Error, 0, 0)
 			return
 		}
-		l.id = a.ID
+		l.id, o.locks[l] = a.ID, true
 		if own.locks[l.library] = l; a.ID != 0 {
 			own.ids[a.ID] = l
 		} else {
 			s.refuse(l)
 		}
-		asked(l, a.Status == lck.Waiting)
-		if a.Status != lck.Waiting {
+		waits := a.Status == lck.Waiting || a.Status == lck.Granted && !s.grant(l)
+		asked(l, waits)
+		if !waits {
 			l.request = nil
-			decided(cserr.OK, a.Status)
+			decided(cserr.OK, a.Status, l.token)
 			return
 		}
 		s.await(l, decided)
@@ -240,7 +266,7 @@ func (s *locks) ask(c *client, r message, o *lckOpening, asked func(l *lckLocked
 }
 
 // await has decided called when a lock does not wait any longer.
-func (s *locks) await(l *lckLocked, decided func(cserr.Error, lck.Status)) {
+func (s *locks) await(l *lckLocked, decided lckDecided) {
 	l.decided = func(e lck.Event) {
 		l.decided, l.request = nil, nil
 		if e.Error != cserr.OK {
@@ -250,7 +276,7 @@ func (s *locks) await(l *lckLocked, decided func(cserr.Error, lck.Status)) {
 			l.id = 0
 			s.refuse(l)
 		}
-		decided(e.Error, e.Status)
+		decided(e.Error, e.Status, l.token)
 	}
 }
 
@@ -294,19 +320,19 @@ func (s *locks) block(c *client, l *lckLocked) {
 }
 
 // unblock returns what ends the wait.
-func (s *locks) unblock(c *client, r message) func(cserr.Error, lck.Status) {
+func (s *locks) unblock(c *client, r message) lckDecided {
 	own := s.of(c)
-	return func(result cserr.Error, status lck.Status) {
+	return func(result cserr.Error, status lck.Status, token uint64) {
 		own.stop()
 		own.waits, own.stop = nil, func() {}
-		c.reply(s.failure(r, result).u32(24, uint32(status)))
+		c.reply(withToken(r, s.failure(r, result).u32(24, uint32(status)), token))
 	}
 }
 
 // expire ends a wait. Without quorum nothing can be decided, but the program need not wait for that.
 func (s *locks) expire(l *lckLocked) {
 	_, err := l.opening.client.local.Change(lck.Request{Op: lck.Expire, ID: l.id}.Append())
-	if decided := l.decided; err != nil && decided != nil {
+	if decided := l.decided; (err != nil || l.deferred) && decided != nil {
 		l.opening.client.send(lck.Request{Op: lck.Unlock, ID: l.id}.Append())
 		decided(lck.Event{Error: cserr.Timeout})
 	}
@@ -330,20 +356,24 @@ func (s *locks) lockAsync(c *client, r message) {
 	s.ask(c, r, o, func(*lckLocked, bool) {
 		answered = true
 		c.fail(r, cserr.OK)
-	}, func(result cserr.Error, status lck.Status) {
+	}, func(result cserr.Error, status lck.Status, token uint64) {
 		if !answered {
 			c.fail(r, cserr.OK)
 		}
-		c.granted(r, result, status)
+		c.granted(r, result, status, token)
 	})
 }
 
 // granted tells what has become of an asynchronous request.
-func (c *client) granted(r message, result cserr.Error, status lck.Status) {
-	c.tell(reply(lckGranted, result, 56).u64(24, r.u64(320)).u64(32, r.u64(328)).u32(40, uint32(status)).u64(48, r.u64(288)))
+func (c *client) granted(r message, result cserr.Error, status lck.Status, token uint64) {
+	e := reply(lckGranted, result, 56).u64(24, r.u64(320)).u64(32, r.u64(328)).u32(40, uint32(status)).u64(48, r.u64(288))
+	c.tell(withToken(r, e, token))
 }
 
-func (s *locks) clearIndex() { clear(s.opens) }
+func (s *locks) clearIndex() {
+	clear(s.opens)
+	clear(s.deferred)
+}
 
 func (s *locks) hand(c *client, st *handover.State) {
 	own := s.of(c)
@@ -351,7 +381,7 @@ func (s *locks) hand(c *client, st *handover.State) {
 		return
 	}
 	for _, o := range own.opens {
-		o.client = c
+		o.client, o.locks = c, make(map[*lckLocked]bool)
 		s.opens[o.id] = o
 	}
 	for _, l := range own.locks {
@@ -360,6 +390,10 @@ func (s *locks) hand(c *client, st *handover.State) {
 		}
 		if l.opening == nil {
 			st.Fail(fmt.Errorf("lock %d belongs to no open resource", l.library))
+			return
+		}
+		if l.opening.locks[l] = true; l.deferred {
+			s.deferred[l] = true
 		}
 	}
 }
@@ -376,7 +410,10 @@ func (s *locks) resume(c *client) {
 			s.await(l, s.unblock(asker, r))
 			s.block(asker, l)
 		default:
-			s.await(l, func(result cserr.Error, status lck.Status) { asker.granted(r, result, status) })
+			s.await(l, func(result cserr.Error, status lck.Status, token uint64) { asker.granted(r, result, status, token) })
+		}
+		if l.deferred && s.leased() {
+			s.deliver(l)
 		}
 	}
 }
@@ -408,12 +445,14 @@ func (s *locks) event(c *client, b []byte) {
 	case e.InTheWay:
 		c.tell(reply(lckWaiter, cserr.OK, 64).u64(24, l.opening.handle).u64(32, e.Signal).u64(40, l.library).
 			u32(48, uint32(e.Held)).u32(56, uint32(e.Requested)))
+	case e.Status == lck.Granted && !s.grant(l):
 	case l.decided != nil:
 		l.decided(e)
 	}
 }
 
 func (s *locks) gone(c *client) {
+	c.revoked = c.revoked || !s.leased() && s.holds(c) // its library may have noticed first
 	own := s.of(c)
 	if l := own.waits; l != nil {
 		own.waits = nil

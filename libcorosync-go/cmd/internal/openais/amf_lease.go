@@ -1,0 +1,159 @@
+package openais
+
+import (
+	"os/exec"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keeper"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/amf"
+)
+
+func (m *manager) needsNoQuorum(r message) bool { return r.id() == amfLease || r.id() == amfToken }
+
+func (m *manager) updateDeadline() {
+	asked := lease.Now()
+	remaining, limited := m.host.server.Lease()
+	m.deadline = lease.Next(m.deadline, asked, remaining, limited)
+}
+
+func (m *manager) renewed() {
+	m.updateDeadline()
+	for _, r := range m.running {
+		for _, k := range []*keeper.Keeper{r.keeper, r.ending} {
+			if k != nil {
+				k.Extend(m.deadline)
+			}
+		}
+	}
+	if m.leased() {
+		deferred := m.deferred
+		m.deferred = nil
+		for _, assign := range deferred {
+			assign()
+		}
+	}
+	m.watch()
+}
+
+// revoked also disconnects the components, which notifies those that this process has no permission to kill.
+func (m *manager) revoked() {
+	m.deadline, m.deferred = 0, nil
+	m.halt("the lease has ended")
+	for _, r := range m.running {
+		if r.client != nil {
+			m.host.out.Drop(r.client.id)
+		}
+	}
+}
+
+// keep gives a component a keeper, which starts cmd unless that is nil.
+func (m *manager) keep(l amf.Life, r *running, cmd *exec.Cmd) error {
+	m.updateDeadline()
+	var k *keeper.Keeper
+	// report has the component recovered, unless it is being ended already.
+	report := func(only func() bool, format string, args ...any) {
+		m.host.server.Do(func() {
+			if r.keeper == k && only() {
+				m.warn("%s "+format, append([]any{l.Name}, args...)...)
+				m.fail(l.Name, l.Number, amf.NoRecommendation)
+			}
+		})
+	}
+	k, err := keeper.Start(keeper.Options{
+		Name: l.Name, Command: cmd, Deadline: m.deadline,
+		Failed: func(status int) {
+			starting := func() bool { return m.presence(l.Name) == amf.Starting }
+			report(starting, "has ended with status %d before it has registered", status)
+		},
+		Lost: func(err error) { report(func() bool { return true }, "is ended: %v", err) },
+	})
+	r.keeper = k
+	return err
+}
+
+func (m *manager) register(c *client, r message, name string) {
+	if m.over != nil || !m.leased() {
+		c.fail(r, cserr.TryAgain)
+		return
+	}
+	registered := func(answer []byte) cserr.Error {
+		result := amf.ParseAnswer(answer)
+		if result == cserr.OK {
+			m.adopt(c, name)
+		}
+		return result
+	}
+	c.change(r, amf.Request{Op: amf.Register, Name: name, Now: time.Now().UnixNano()}.Append(),
+		func(answer []byte) { c.fail(r, registered(answer)) },
+		func(answer []byte) { registered(answer) })
+}
+
+// adopt passes the process that has registered a component to its keeper. It may have been started by hand.
+func (m *manager) adopt(c *client, name string) {
+	l, ok := m.plan.Find(name, m.agent.node())
+	if !ok {
+		return
+	}
+	r := m.of(name)
+	if r.client = c; !r.exists() {
+		if r.life.Component == nil {
+			r.life.Component = l.Component
+		}
+		if err := m.keep(l, r, nil); err != nil {
+			m.warn("%s is disconnected: %v", name, err)
+			m.host.out.Drop(c.id)
+			return
+		}
+	}
+	if fd, err := unix.PidfdOpen(c.pid, 0); err == nil {
+		r.keeper.Adopt(c.pid, fd)
+	}
+}
+
+// event records the token of an assignment. The component is notified only under a lease: without one, other nodes may have
+// given the work to another component already.
+func (m *manager) event(c *client, b []byte) {
+	e, err := amf.ParseEvent(b)
+	if err != nil {
+		return
+	}
+	tokens := m.of(e.Component).tokens
+	if delete(tokens, e.Part); e.Role == amf.Active {
+		tokens[e.Part] = m.host.server.Token()
+	}
+	assign := func() {
+		if e.Role != amf.Active || m.over == nil { // a node that is leaving starts no new work
+			m.assign(c, e)
+		}
+	}
+	if !m.leased() || len(m.deferred) > 0 {
+		m.deferred = append(m.deferred, assign)
+		return
+	}
+	assign()
+}
+
+func (m *manager) role(c *client, r message, name, part string) {
+	switch role := m.plan.Role(name, part); {
+	case role == amf.None:
+		c.fail(r, cserr.NotExist)
+	case role == amf.Active && !m.leased():
+		c.fail(r, cserr.TryAgain)
+	default:
+		c.reply(m.failure(r, cserr.OK).u32(24, uint32(role)))
+	}
+}
+
+func (m *manager) token(c *client, r message, name, part string) {
+	if running := m.running[name]; running != nil {
+		if token, active := running.tokens[part]; active {
+			c.reply(m.failure(r, cserr.OK).u64(24, token))
+			return
+		}
+	}
+	c.fail(r, cserr.NotExist)
+}
