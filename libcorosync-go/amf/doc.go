@@ -11,8 +11,14 @@
 // amf.conf(5) says which programs there are, and which work. "corosync-cfgtool --load openais_amf" starts the service on a node,
 // and that starts the programs.
 //
-// The service kills a program that ends its Run, that reports an error, or whose node has no quorum any more. Others may have its
-// work by then. So a program that must never do the same as another one needs fencing as well.
+// The service kills a component that ends its Run or reports an error, with all its descendants, before another one gets its work.
 //
-// An error says what was attempted. errors.Is tells errors apart: by [ErrNotRunning] and by the result codes of package cserr.
+// # Leases and fencing tokens
+//
+// Assignments are held under the lease of their node. If the node is partitioned, or its daemon or service hangs, the component is
+// killed when the lease ends, which is before another one becomes active. Run also watches the lease itself: it closes [Work.Lost],
+// calls Withdraw and returns [ErrLost]. Pass [Work.Token] to shared resources, which should reject tokens below the highest they
+// have seen. docs/leases.md has the timing and the assumptions.
+//
+// An error says what was attempted. errors.Is tells errors apart: by [ErrNotRunning], [ErrLost] and the result codes of package cserr.
 package amf

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 )
 
 var (
@@ -17,7 +19,8 @@ var (
 	ErrNotRunning = conn.ErrNotRunning
 	// ErrHeld says that somebody else has the lock.
 	ErrHeld = errors.New("somebody else has it")
-	// ErrLost says that this node was cut off from the cluster, or that the service has ended. Others may have the lock.
+	// ErrLost says that this node was cut off from the cluster, that its lease has expired, or that the service has ended.
+	// Others may have the lock.
 	ErrLost = errors.New("this node was cut off, or the service has ended")
 )
 
@@ -35,8 +38,11 @@ var reasons = ais.Reasons(nil)
 
 // Client takes locks. Methods may be called from any goroutine. It connects when it is needed, also after a loss.
 type Client struct {
+	dialing ctxsync.Mutex // held while connecting
+
 	mu      sync.Mutex // guards the next ones
 	current *session
+	abort   context.CancelFunc // ends the latest attempt to connect
 	closed  bool
 }
 
@@ -74,20 +80,47 @@ func (c *Client) lock(ctx context.Context, name string, mode Mode, flags uint32)
 
 // session returns the connection, or a new one.
 func (c *Client) session(ctx context.Context) (*session, error) {
+	if s, err := c.connected(); s != nil || err != nil {
+		return s, err
+	}
+	if err := c.dialing.LockContext(ctx); err != nil {
+		return nil, call.Failed(err, reasons, "lck: connect")
+	}
+	defer c.dialing.Unlock()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	c.mu.Lock()
+	c.abort = cancel
+	c.mu.Unlock()
+	if s, err := c.connected(); s != nil || err != nil {
+		return s, err
+	}
+	s, err := connect(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
-		return nil, call.Failed(cserr.BadHandle, reasons, "lck: connect")
+		if s != nil {
+			s.end()
+		}
+		return nil, errClosed
+	}
+	c.current = s
+	return s, err
+}
+
+var errClosed = call.Failed(cserr.BadHandle, reasons, "lck: connect")
+
+// connected returns the current session, or nil if a new one is needed.
+func (c *Client) connected() (*session, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return nil, errClosed
 	}
 	if c.current != nil && !c.current.over() {
 		return c.current, nil
 	}
-	s, err := connect(ctx)
-	if err != nil {
-		return nil, err
-	}
-	c.current = s
-	return s, nil
+	return nil, nil
 }
 
 // Close releases all locks.
@@ -98,26 +131,49 @@ func (c *Client) Close() error {
 	if c.closed = true; c.current != nil {
 		c.current.end()
 	}
+	if c.abort != nil {
+		c.abort()
+	}
 	return nil
 }
 
 // Lock is one that the program has.
 type Lock struct {
-	s       *session
-	o       opening
-	id      uint64
-	decided chan error
-	wanted  chan struct{}
+	s        *session
+	o        opening
+	id       uint64
+	decided  chan decision
+	wanted   chan struct{}
+	token    uint64
+	unlocked atomic.Bool
 }
 
-// Lost is closed when the lock is gone although the program has not released it.
-func (l *Lock) Lost() <-chan struct{} { return l.s.lost }
+// Lost is closed when the lock is gone although the program has not released it. That happens before anybody else is
+// granted the lock, even if the daemon or the service hangs.
+func (l *Lock) Lost() <-chan struct{} { return l.s.lease.Ended() }
+
+// Token returns the fencing token of the grant. It is greater than that of every earlier conflicting grant in the cluster.
+// It is 0 while the service on any node is of a release without leases.
+func (l *Lock) Token() uint64 { return l.token }
+
+// Remaining returns how much longer the lease lasts unless it is renewed, or 0 if the lock is lost or released. It does not
+// wait for the service. Without leases the result is the largest Duration.
+func (l *Lock) Remaining() time.Duration {
+	if l.unlocked.Load() {
+		return 0
+	}
+	return l.s.lease.Remaining()
+}
+
+// Valid reports whether the lock is still held. Unlike [Lock.Lost], it is up to date right after the process was paused.
+func (l *Lock) Valid() bool { return l.Remaining() > 0 }
 
 // Wanted has a value when somebody waits for the lock. A program that can do without it for a while may release it then.
 func (l *Lock) Wanted() <-chan struct{} { return l.wanted }
 
-// Unlock releases the lock. [ErrLost]: it was not the program's any more.
+// Unlock releases the lock, even if ctx has ended. If the service has not confirmed that shortly after the end of ctx, Unlock
+// returns the error of ctx and the release completes in the background. [ErrLost]: it was not the program's any more.
 func (l *Lock) Unlock(ctx context.Context) error {
 	releases.Add(1)
-	return call.Failed(l.release(ctx), reasons, "lck: unlock %q", l.o.name)
+	return call.Failed(l.s.why(l.unlock(ctx)), reasons, "lck: unlock %q", l.o.name)
 }

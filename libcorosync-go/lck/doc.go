@@ -9,11 +9,14 @@
 //	}
 //	defer lock.Unlock(ctx)
 //
-// # When a node is cut off
+// # Leases and fencing tokens
 //
-// The rest of the cluster goes on without it, and gives its locks to others. Its programs are told so: [Lock.Lost] is closed as soon
-// as this node has no quorum. That may be later than others get the lock. So a program that must never act without its lock needs
-// fencing as well. For data there is a better way: Swap of package ckpt writes only what nobody else has changed.
+// A lock is held under the lease of its node. If the node is partitioned, or its daemon or service hangs, [Lock.Lost] is closed
+// before anybody else is granted the lock. [Lock.Valid] checks that synchronously. A process can still be paused between the check
+// and its next write, so pass [Lock.Token] to the protected resource, which should reject tokens below the highest it has seen.
+// docs/leases.md has the timing and the assumptions.
+//
+// Every call returns when its context ends. A cancelled Lock leaves nothing behind, and Unlock works with an expired context.
 //
 // The service has to run on this node. "corosync-cfgtool --load openais_lck" starts it, corosync_saf(7) tells more.
 //

@@ -7,8 +7,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/lck"
 	"github.com/corosync-go/corosync/tests/onenode"
 )
@@ -93,5 +96,56 @@ func TestManyNames(t *testing.T) {
 	}
 	if _, err := c.Lock(ctx, strings.Repeat("n", 257), lck.Shared); !errors.Is(err, cserr.NameTooLong) {
 		t.Error(err)
+	}
+}
+
+func TestUnlockWithExpiredContext(t *testing.T) {
+	ctx, c := start(t)
+	first := take(t, ctx, c, "expired", lck.Exclusive)
+	expired, cancel := context.WithCancel(ctx)
+	cancel()
+	if err := first.Unlock(expired); err != nil && !errors.Is(err, context.Canceled) {
+		t.Error(err)
+	}
+	second := take(t, ctx, c, "expired", lck.Exclusive)
+	if first.Valid() || !second.Valid() || second.Token() <= first.Token() {
+		t.Errorf("valid: %v, %v; tokens: %d, %d", first.Valid(), second.Valid(), first.Token(), second.Token())
+	}
+	if err := first.Unlock(ctx); !errors.Is(err, cserr.NotExist) {
+		t.Errorf("second Unlock: %v", err)
+	}
+}
+
+// Contexts end at every stage of Lock. In the end the service has only the resources that the client keeps open for reuse.
+func TestCancelledLocksLeakNothing(t *testing.T) {
+	ctx, c := start(t)
+	for i := range 600 {
+		short, cancel := context.WithTimeout(ctx, time.Duration(i)*time.Microsecond/2)
+		if l, err := c.Lock(short, fmt.Sprint("leak ", i), lck.Exclusive); err == nil {
+			_ = l.Unlock(short)
+		}
+		cancel()
+	}
+	service, err := component.Dial(ctx, "openais_lck", component.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer service.Close()
+	for {
+		list, err := service.Ask(ctx, nil)
+		if err != nil {
+			t.Fatalf("resources or locks remain: %v", err)
+		}
+		resources, locks := 0, uint64(0)
+		for r := pack.Read(list); r.More(); resources++ {
+			r.Bytes()
+			for range 3 * r.Uint() {
+				locks += 1 + r.Uint()
+			}
+		}
+		if resources <= 64 && locks == 0 {
+			return
+		}
+		time.Sleep(10 * time.Millisecond)
 	}
 }

@@ -2,11 +2,15 @@ package lck
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
 )
 
@@ -16,6 +20,7 @@ const (
 	reqClose  = 2
 	reqLock   = 4 // answered at once; the lock comes as an event
 	reqUnlock = 5
+	reqLimit  = 8
 
 	eventGranted = 10
 	eventWanted  = 11
@@ -27,6 +32,9 @@ const (
 	notQueued = 3
 )
 
+// limitLease is the limit that stands for the lease.
+const limitLease = 0x4c45415345
+
 // maxIdle bounds the names that stay open for the next lock. Each saves two messages to all nodes.
 const maxIdle = 64
 
@@ -34,8 +42,10 @@ const maxIdle = 64
 type session struct {
 	c     *ais.Client
 	votes *quorum.Client
-	lost  chan struct{}
+	lease *lease.Watcher
 	once  sync.Once
+	// turn queues the requests of the application, so that a poll of the lease waits for at most one of them.
+	turn ctxsync.Mutex
 
 	mu    sync.Mutex // guards the next ones
 	last  uint64     // number of a lock, or of what is open
@@ -49,16 +59,22 @@ type opening struct {
 	id, handle uint64
 }
 
+// decision is the outcome of a request for a lock.
+type decision struct {
+	token uint64
+	err   error
+}
+
 func connect(ctx context.Context) (*session, error) {
 	c, err := ais.Dial(ctx, ais.Service{Name: "lck", Number: 5})
 	if err != nil {
 		return nil, err
 	}
-	s := &session{c: c, lost: make(chan struct{}), locks: make(map[uint64]*Lock)}
+	s := &session{c: c, locks: make(map[uint64]*Lock)}
 	quorate := false
 	s.votes, err = quorum.Dial(ctx, quorum.Options{Callbacks: quorum.Callbacks{Notify: func(now bool, _ uint64, _ []uint32) {
 		if quorate && !now {
-			s.end()
+			s.lease.Stop()
 		}
 		quorate = now
 	}}})
@@ -66,10 +82,15 @@ func connect(ctx context.Context) (*session, error) {
 		c.Close()
 		return nil, err
 	}
+	s.lease = lease.Watch(c, ais.New(reqLimit, 24).Uint64(16, limitLease))
 	if err := s.votes.TrackStart(ctx, quorum.TrackChanges); err != nil {
 		s.end()
 		return nil, err
 	}
+	go func() {
+		<-s.lease.Ended()
+		s.end()
+	}()
 	go s.follow(s.votes.Run)
 	go s.follow(func(ctx context.Context) error { return c.Run(ctx, s.event) })
 	return s, nil
@@ -83,7 +104,7 @@ func (s *session) follow(run func(context.Context) error) {
 
 func (s *session) end() {
 	s.once.Do(func() {
-		close(s.lost)
+		s.lease.Stop()
 		s.c.Close()
 		s.votes.Close()
 	})
@@ -91,11 +112,19 @@ func (s *session) end() {
 
 func (s *session) over() bool {
 	select {
-	case <-s.lost:
+	case <-s.lease.Ended():
 		return true
 	default:
 		return false
 	}
+}
+
+func (s *session) do(ctx context.Context, r *ais.Request) (ais.Answer, error) {
+	if err := s.turn.LockContext(ctx); err != nil {
+		return nil, err
+	}
+	defer s.turn.Unlock()
+	return s.c.Do(ctx, r)
 }
 
 // open returns a name that is open, and not in use.
@@ -111,9 +140,19 @@ func (s *session) open(ctx context.Context, name string) (opening, error) {
 	s.last++
 	o := opening{name: name, handle: s.last}
 	s.mu.Unlock()
-	a, err := s.c.Do(ctx, ais.New(reqOpen, 296).Name(16, name).Uint32(280, create).Uint64(288, o.handle))
-	o.id = a.Uint64(24)
-	return o, err
+	if err := s.turn.LockContext(ctx); err != nil {
+		return o, err
+	}
+	defer s.turn.Unlock()
+	return call.Acquire(ctx, func(ctx context.Context) (opening, error) {
+		a, err := s.c.Do(ctx, ais.New(reqOpen, 296).Name(16, name).Uint32(280, create).Uint64(288, o.handle))
+		return opening{name: name, id: a.Uint64(24), handle: o.handle}, err
+	}, s.close)
+}
+
+func (s *session) close(ctx context.Context, o opening) error {
+	_, err := s.do(ctx, ais.New(reqClose, 296).Uint64(16, o.id).Name(24, o.name).Uint64(288, o.handle))
+	return err
 }
 
 func (s *session) lock(ctx context.Context, name string, mode Mode, flags uint32) (*Lock, error) {
@@ -123,21 +162,26 @@ func (s *session) lock(ctx context.Context, name string, mode Mode, flags uint32
 	}
 	s.mu.Lock()
 	s.last++
-	l := &Lock{s: s, o: o, id: s.last, decided: make(chan error, 1), wanted: make(chan struct{}, 1)}
+	l := &Lock{s: s, o: o, id: s.last, decided: make(chan decision, 1), wanted: make(chan struct{}, 1)}
 	s.locks[l.id] = l
 	s.mu.Unlock()
-	r := ais.New(reqLock, 336).Uint64(16, o.id).Name(24, name).Uint64(288, l.id).Uint32(296, uint32(mode)).Uint32(304, flags)
-	if _, err = s.c.Do(ctx, r.Uint64(320, o.handle).Uint64(328, l.id)); err == nil {
+	const withToken = 1
+	r := ais.New(reqLock, 344).Uint64(16, o.id).Name(24, name).Uint64(288, l.id).Uint32(296, uint32(mode)).Uint32(304, flags)
+	if _, err = s.do(ctx, r.Uint64(320, o.handle).Uint64(328, l.id).Uint32(336, withToken)); err == nil {
 		select {
-		case err = <-l.decided:
-		case <-s.lost:
+		case d := <-l.decided:
+			l.token, err = d.token, d.err
+		case <-s.lease.Ended():
 			err = ErrLost
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
 	}
+	if err == nil {
+		err = s.lease.Acquire(ctx)
+	}
 	if err != nil {
-		go l.release(context.Background()) // it may have been granted at the same moment
+		go func() { _ = call.Release(context.Background(), l.release) }() // it may have been granted at the same moment
 		return nil, s.why(err)
 	}
 	return l, nil
@@ -151,23 +195,48 @@ func (s *session) why(err error) error {
 	return err
 }
 
+// unlock tries on the caller's goroutine first, which is faster.
+func (l *Lock) unlock(ctx context.Context) error {
+	if l.unlocked.Swap(true) {
+		return cserr.NotExist
+	}
+	if l.s.over() {
+		return ErrLost
+	}
+	if l.release(ctx) == nil {
+		l.s.lease.Release()
+		return nil
+	}
+	return call.Release(ctx, func(ctx context.Context) error {
+		err := l.release(ctx)
+		if err == nil {
+			l.s.lease.Release()
+		}
+		return err
+	})
+}
+
+// release ends a lock or the wait for it. It may be repeated after an error.
 func (l *Lock) release(ctx context.Context) error {
 	s := l.s
-	_, err := s.c.Do(ctx, ais.New(reqUnlock, 296).Name(16, l.o.name).Uint64(280, l.o.handle).Uint64(288, l.id))
+	_, err := s.do(ctx, ais.New(reqUnlock, 296).Name(16, l.o.name).Uint64(280, l.o.handle).Uint64(288, l.id))
+	if errors.Is(err, cserr.Timeout) {
+		return cserr.TryAgain // the outcome is unknown
+	}
+	if err != nil && !errors.Is(err, cserr.NotExist) { // it was refused, or an earlier attempt has succeeded
+		return err
+	}
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	delete(s.locks, l.id)
-	var oldest *opening
-	if err == nil {
-		if s.idle = append(s.idle, l.o); len(s.idle) > maxIdle {
-			oldest = &s.idle[0]
-			s.idle = slices.Clone(s.idle[1:])
-		}
+	if s.idle = append(s.idle, l.o); len(s.idle) > maxIdle {
+		oldest := s.idle[0]
+		s.idle = slices.Delete(s.idle, 0, 1)
+		go func() { // only the end of the connection fails it, which closes the name too
+			_ = call.Release(context.Background(), func(ctx context.Context) error { return s.close(ctx, oldest) })
+		}()
 	}
-	s.mu.Unlock()
-	if oldest != nil {
-		_, err = s.c.Do(ctx, ais.New(reqClose, 296).Uint64(16, oldest.id).Name(24, oldest.name).Uint64(288, oldest.handle))
-	}
-	return s.why(err)
+	return nil
 }
 
 // event is called with what the service says.
@@ -187,7 +256,7 @@ func (s *session) event(e ais.Answer) error {
 			err = cserr.Busy
 		}
 		select {
-		case l.decided <- err:
+		case l.decided <- decision{e.Uint64(56), err}:
 		default:
 		}
 	case eventWanted:
