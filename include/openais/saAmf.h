@@ -277,6 +277,28 @@ SaAisErrorT saAmfComponentErrorClear(SaAmfHandleT amfHandle, const SaNameT *comp
 
 SaAisErrorT saAmfResponse(SaAmfHandleT amfHandle, SaInvocationT invocation, SaAisErrorT error);
 
+/*
+ * Leases and fencing tokens: extensions of corosync-go.
+ *
+ * Assignments are held under the lease of their node. When it ends, and before
+ * another component becomes active, the component is killed. Its selection object
+ * also becomes readable, and saAmfDispatch and all requests return
+ * SA_AIS_ERR_LIBRARY, even if the daemon or the service hangs.
+ */
+
+/**
+ * The fencing token of an active assignment. It is greater than that of every
+ * earlier one for this CSI, or 0 if the cluster runs without leases. It may be
+ * called from the CSI set callback. SA_AIS_ERR_NOT_EXIST: the component is not active.
+ */
+SaAisErrorT saAmfCSITokenGet(SaAmfHandleT amfHandle, const SaNameT *compName, const SaNameT *csiName, SaUint64T *token);
+/**
+ * How much longer the assignments last unless the lease is renewed, in nanoseconds;
+ * SA_TIME_END without leases. A registered component's call does not wait for the
+ * service. SA_AIS_ERR_LIBRARY: the assignments are lost.
+ */
+SaAisErrorT saAmfLeaseGet(SaAmfHandleT amfHandle, SaTimeT *remaining);
+
 #ifdef __cplusplus
 }
 #endif

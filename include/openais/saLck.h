@@ -89,6 +89,28 @@ SaAisErrorT saLckResourceUnlockAsync(SaInvocationT invocation, SaLckLockIdT lock
 SaAisErrorT saLckLockPurge(SaLckResourceHandleT lockResourceHandle);
 SaAisErrorT saLckLimitGet(SaLckHandleT lckHandle, SaLckLimitIdT limitId, SaLimitValueT *limitValue);
 
+/*
+ * Leases and fencing tokens: extensions of corosync-go.
+ *
+ * Locks are held under the lease of their node. When it ends, and before anybody
+ * else is granted one of them, the selection object becomes readable and
+ * saLckDispatch and all requests return SA_AIS_ERR_LIBRARY, even if the daemon or
+ * the service hangs. Finalize the handle then, and initialize a new one.
+ */
+
+/**
+ * The fencing token of a granted lock. It is greater than that of every earlier
+ * conflicting grant, or 0 if the cluster runs without leases.
+ * SA_AIS_ERR_NOT_EXIST: the lock has not been granted.
+ */
+SaAisErrorT saLckLockTokenGet(SaLckLockIdT lockId, SaUint64T *token);
+/**
+ * How much longer the locks of a handle are held unless the lease is renewed, in
+ * nanoseconds; SA_TIME_END without leases. A holder's call does not wait for the
+ * service. SA_AIS_ERR_LIBRARY: the locks are lost.
+ */
+SaAisErrorT saLckLeaseGet(SaLckHandleT lckHandle, SaTimeT *remaining);
+
 #ifdef __cplusplus
 }
 #endif

@@ -6,6 +6,7 @@
 enum {
 	REGISTER, UNREGISTER, WATCH, UNWATCH, CHECK_START, CHECK_CONFIRM, CHECK_STOP, ROLE, QUIESCED, TRACK, TRACK_STOP, REPORT, CLEAR, RESPOND,
 	SET, CHECK, REMOVE, TERMINATE, TRACKED, /* events */
+	LEASE = 32, TOKEN,
 };
 
 #define KEY 40 /* bytes of a key in a message */
@@ -57,7 +58,9 @@ static SaAisErrorT ask_name(SaAmfHandleT handle, uint32_t number, const SaNameT 
 
 EXPORT SaAisErrorT saAmfComponentRegister(SaAmfHandleT handle, const SaNameT *name, const SaNameT *proxy)
 {
-	return ask_name(handle, REGISTER, name, proxy);
+	SaAisErrorT error = name == NULL ? SA_AIS_ERR_INVALID_PARAM : (SaAisErrorT)shim_lease_watch(handle, SHIM_SA_AMF, LEASE, 0);
+
+	return error != SA_AIS_OK ? error : ask_name(handle, REGISTER, name, proxy);
 }
 
 EXPORT SaAisErrorT saAmfComponentUnregister(SaAmfHandleT handle, const SaNameT *name, const SaNameT *proxy)
@@ -158,6 +161,26 @@ EXPORT SaAisErrorT saAmfHAStateGet(SaAmfHandleT handle, const SaNameT *name, con
 		*state = (SaAmfHAStateT)get32(reply, 24);
 	return error;
 }
+
+EXPORT SaAisErrorT saAmfCSITokenGet(SaAmfHandleT handle, const SaNameT *name, const SaNameT *part, SaUint64T *token)
+{
+	unsigned char request[544] = { 0 }, reply[32] = { 0 };
+	SaAisErrorT error;
+
+	if (name == NULL || part == NULL || token == NULL)
+		return SA_AIS_ERR_INVALID_PARAM;
+	legacy_head(request, TOKEN, sizeof(request));
+	saf_name(request, 16, name);
+	saf_name(request, 280, part);
+	error = saf_ask(handle, SHIM_SA_AMF, request, sizeof(request), NULL, 0, reply, sizeof(reply));
+	if (error == SA_AIS_ERR_INVALID_PARAM) /* a service without tokens */
+		error = SA_AIS_OK;
+	if (error == SA_AIS_OK)
+		*token = get64(reply, 24);
+	return error;
+}
+
+EXPORT SaAisErrorT saAmfLeaseGet(SaAmfHandleT handle, SaTimeT *remaining) { return saf_lease(handle, SHIM_SA_AMF, LEASE, 0, remaining); }
 
 static SaAisErrorT respond(SaAmfHandleT handle, uint32_t number, SaInvocationT invocation, SaAisErrorT error)
 {
@@ -329,6 +352,9 @@ static cs_error_t deliver(struct shim *o, struct core_event *e)
 	if (id == TRACKED)
 		return tracked(c.saAmfProtectionGroupTrackCallback, m, e->length);
 	saf_read_name(m, 32, &name);
+	/* It is never released: a component that has had an assignment ends with the lease. */
+	if (id == SET && shim_lease_acquire(o->handle, SHIM_SA_AMF) != CS_OK)
+		return CS_ERR_LIBRARY;
 	if (id == SET && c.saAmfCSISetCallback != NULL)
 		return set(o, &name, m, e->length);
 	if (id == CHECK && c.saAmfHealthcheckCallback != NULL) {

@@ -1,12 +1,20 @@
 /* libSaLck: the lock service of the SA Forum. */
+#include <limits.h>
+
 #include <openais/saLck.h>
 
 #include "saf.h"
 
-enum { OPEN, OPEN_ASYNC, CLOSE, LOCK, LOCK_ASYNC, UNLOCK, UNLOCK_ASYNC, PURGE };
+enum { OPEN, OPEN_ASYNC, CLOSE, LOCK, LOCK_ASYNC, UNLOCK, UNLOCK_ASYNC, PURGE, LIMIT };
 enum { OPENED = 9, GRANTED, WAITER, UNLOCKED };
 
 #define LOCKS_MAX 4096
+#define LIMIT_LEASE UINT64_C(0x4c45415345) /* the limit that stands for the lease */
+#define WITH_TOKEN 336                     /* a flag behind a request for a lock: the grant has the token appended */
+
+/* Words of a lock's object, behind struct saf_opened. */
+enum { TOKEN = 4, HELD };
+_Static_assert(sizeof(struct saf_opened) <= TOKEN * sizeof(uint64_t), "state fits");
 
 static const SaVersionT supported = { 'B', 3, 1 };
 
@@ -33,8 +41,24 @@ static void release_lock(struct shim *l)
 
 	__atomic_store_n(&ended[i].service, lock_of(l)->service, __ATOMIC_RELAXED);
 	__atomic_store_n(&ended[i].lock, l->handle, __ATOMIC_RELEASE);
+	if (l->extra.words[HELD])
+		shim_lease_release(lock_of(l)->service, SHIM_SA_LCK);
 	saf_release_opened(l);
 }
+
+/* hold is called after a grant, before the application learns of it. */
+static SaAisErrorT hold(struct shim *l, uint64_t token)
+{
+	SaAisErrorT error = (SaAisErrorT)shim_lease_acquire(lock_of(l)->service, SHIM_SA_LCK);
+
+	if (error == SA_AIS_OK) {
+		l->extra.words[TOKEN] = token;
+		__atomic_store_n(&l->extra.words[HELD], 1, __ATOMIC_RELEASE);
+	}
+	return error;
+}
+
+static SaAisErrorT watch_lease(SaLckHandleT handle) { return (SaAisErrorT)shim_lease_watch(handle, SHIM_SA_LCK, LIMIT, LIMIT_LEASE); }
 
 static SaAisErrorT missing(SaLckLockIdT id)
 {
@@ -146,6 +170,32 @@ EXPORT SaAisErrorT saLckResourceClose(SaLckResourceHandleT resource)
 	return error;
 }
 
+/* while_connected is a shim_timeout that lasts as long as the connection of a handle. */
+static int while_connected(void *handle)
+{
+	int64_t ns;
+
+	/* After saLckFinalize, the service responds with the error for that. */
+	if (shim_lease_remaining(*(const uint64_t *)handle, SHIM_SA_LCK, &ns) == CS_ERR_LIBRARY)
+		return 0;
+	return ns > 0 && ns < SA_TIME_ONE_SECOND ? (int)(ns / SA_TIME_ONE_MILLISECOND) + 1 : INT_MAX;
+}
+
+/* ask_waiting is saf_ask_apart for a request that fails when the lease ends the first connection. */
+static SaAisErrorT ask_waiting(uint64_t handle, const struct iovec *request, void *reply, size_t room, size_t least)
+{
+	struct core_call call;
+	struct shim *o;
+	SaAisErrorT error = (SaAisErrorT)shim_open_timed(SHIM_SA_LCK, while_connected, &handle, &o);
+
+	if (error != SA_AIS_OK)
+		return (SaAisErrorT)legacy_open_error((cs_error_t)error);
+	pthread_cleanup_push(saf_hang_up, o);
+	error = (SaAisErrorT)legacy_ask(o->handle, SHIM_SA_LCK, request, 1, reply, room, least, &call);
+	pthread_cleanup_pop(1);
+	return error;
+}
+
 /*
  * ask_lock asks for a lock. A thread that waits has a connection of its own: others may go on over the first one, which is named by
  * what was opened over it.
@@ -153,7 +203,7 @@ EXPORT SaAisErrorT saLckResourceClose(SaLckResourceHandleT resource)
 static SaAisErrorT ask_lock(SaLckResourceHandleT resource, SaLckLockIdT *id, SaLckLockModeT mode, SaLckLockFlagsT flags,
 	SaLckWaiterSignalT signal, uint32_t number, uint64_t last, SaLckLockStatusT *status)
 {
-	unsigned char request[336] = { 0 }, reply[32] = { 0 };
+	unsigned char request[344] = { 0 }, reply[40] = { 0 };
 	struct iovec iov = { request, sizeof(request) };
 	struct shim *o, *l;
 	SaAisErrorT error;
@@ -167,6 +217,8 @@ static SaAisErrorT ask_lock(SaLckResourceHandleT resource, SaLckLockIdT *id, SaL
 		return error;
 	if (number == LOCK_ASYNC)
 		error = saf_callback(resource_of(o)->service, SHIM_SA_LCK, offsetof(SaLckCallbacksT, saLckLockGrantCallback));
+	if (error == SA_AIS_OK)
+		error = watch_lease(resource_of(o)->service);
 	if (error == SA_AIS_OK)
 		error = saf_new_opened(SHIM_SA_LOCK, resource_of(o)->service, resource_of(o)->name, flags, &l);
 	if (error != SA_AIS_OK) {
@@ -185,10 +237,13 @@ static SaAisErrorT ask_lock(SaLckResourceHandleT resource, SaLckLockIdT *id, SaL
 	set64(request, 312, signal);
 	set64(request, 320, resource);
 	set64(request, 328, last);
+	set32(request, WITH_TOKEN, 1);
 	if (number == LOCK)
-		error = saf_ask_apart(SHIM_SA_LCK, &iov, 1, reply, sizeof(reply), sizeof(reply), NULL);
+		error = ask_waiting(resource_of(o)->service, &iov, reply, sizeof(reply), 32);
 	else
 		error = saf_ask(resource_of(o)->service, SHIM_SA_LCK, request, sizeof(request), NULL, 0, reply, LEGACY_REPLY_HEAD);
+	if (error == SA_AIS_OK && number == LOCK && get32(reply, 24) == SA_LCK_LOCK_GRANTED)
+		error = hold(l, get64(reply, 32));
 	if (error == SA_AIS_OK && status != NULL)
 		*status = (SaLckLockStatusT)get32(reply, 24);
 	if (error != SA_AIS_OK)
@@ -266,6 +321,43 @@ EXPORT SaAisErrorT saLckLimitGet(SaLckHandleT handle, SaLckLimitIdT limit, SaLim
 	return saf_limit(handle, SHIM_SA_LCK, 3, limits, sizeof(limits) / sizeof(*limits), limit, value);
 }
 
+EXPORT SaAisErrorT saLckLockTokenGet(SaLckLockIdT id, SaUint64T *token)
+{
+	struct shim *l;
+	SaAisErrorT error;
+
+	if (token == NULL)
+		return SA_AIS_ERR_INVALID_PARAM;
+	error = (SaAisErrorT)shim_get(id, SHIM_SA_LOCK, &l);
+	if (error != SA_AIS_OK)
+		return error == SA_AIS_ERR_BAD_HANDLE ? missing(id) : error;
+	if (__atomic_load_n(&l->extra.words[HELD], __ATOMIC_ACQUIRE))
+		*token = l->extra.words[TOKEN];
+	else
+		error = SA_AIS_ERR_NOT_EXIST;
+	shim_put(l);
+	return error;
+}
+
+EXPORT SaAisErrorT saLckLeaseGet(SaLckHandleT handle, SaTimeT *remaining)
+{
+	return saf_lease(handle, SHIM_SA_LCK, LIMIT, LIMIT_LEASE, remaining);
+}
+
+/* hold_async is hold for a grant that comes as an event. */
+static SaAisErrorT hold_async(const struct core_event *e)
+{
+	const unsigned char *m = (const unsigned char *)e->data;
+	struct shim *l;
+	SaAisErrorT error;
+
+	if (shim_get(get64(m, 48), SHIM_SA_LOCK, &l) != CS_OK)
+		return SA_AIS_ERR_NOT_EXIST;
+	error = hold(l, e->length >= 64 ? get64(m, 56) : 0);
+	shim_put(l);
+	return error;
+}
+
 /* alive says whether a program still has what an event is about, and ends it if it is over. */
 static int alive(uint64_t handle, enum shim_kind kind, int over)
 {
@@ -301,6 +393,8 @@ static cs_error_t deliver(struct shim *o, struct core_event *e)
 			c.saLckResourceOpenCallback(get64(m, 32), get64(m, 24), error);
 		break;
 	case GRANTED:
+		if (error == SA_AIS_OK && get32(m, 40) == SA_LCK_LOCK_GRANTED && (error = hold_async(e)) == SA_AIS_ERR_LIBRARY)
+			return CS_ERR_LIBRARY;
 		if (!alive(get64(m, 48), SHIM_SA_LOCK, error != SA_AIS_OK))
 			error = SA_AIS_ERR_NOT_EXIST;
 		if (c.saLckLockGrantCallback != NULL)

@@ -16,17 +16,18 @@ static inline void legacy_head(unsigned char *request, uint32_t number, size_t s
 	set32(request, 8, number);
 }
 
-/* legacy_open is shim_open with the errors of 1.4. */
-static inline cs_error_t legacy_open(enum shim_kind kind, struct shim **object)
+/* legacy_open_error translates an error of shim_open to that of 1.4. */
+static inline cs_error_t legacy_open_error(cs_error_t error)
 {
-	cs_error_t error = shim_open(kind, object);
-
 	switch (error) {
 	case CS_ERR_ACCESS: return CS_ERR_SECURITY;
 	case CS_ERR_NOT_SUPPORTED: return CS_ERR_NOT_EXIST; /* the service is not loaded */
 	default: return error;
 	}
 }
+
+/* legacy_open is shim_open with the errors of 1.4. */
+static inline cs_error_t legacy_open(enum shim_kind kind, struct shim **object) { return legacy_open_error(shim_open(kind, object)); }
 
 static inline cs_error_t legacy_finalize(uint64_t handle, enum shim_kind kind)
 {

@@ -30,6 +30,10 @@ struct process *core_get(cs_error_t *error);
  */
 int qb_greet(const char *service);
 
+/* lease_run starts the thread of a watched lease if this process has none, as after a fork. lease_destroy joins it. */
+cs_error_t lease_run(struct shim *o);
+void lease_destroy(struct shim *o);
+
 /* fd_above moves a new descriptor away from 0, 1 and 2, which belong to the program. */
 int fd_above(int fd);
 

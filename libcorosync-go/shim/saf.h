@@ -101,6 +101,21 @@ static inline SaAisErrorT saf_callback(uint64_t handle, enum shim_kind kind, siz
 	return error;
 }
 
+/* saf_lease returns the remaining lease of a connection. number and argument are the service's request for it. */
+static inline SaAisErrorT saf_lease(uint64_t handle, enum shim_kind kind, uint32_t number, uint64_t argument, SaTimeT *remaining)
+{
+	int64_t ns = 0;
+	cs_error_t error;
+
+	if (remaining == NULL)
+		return SA_AIS_ERR_INVALID_PARAM;
+	error = shim_lease_watch(handle, kind, number, argument);
+	if (error == CS_OK)
+		error = shim_lease_remaining(handle, kind, &ns);
+	*remaining = ns;
+	return (SaAisErrorT)error;
+}
+
 /* saf_late says whether a timeout is over before any answer can come. */
 static inline int saf_late(SaTimeT timeout) { return timeout >= 0 && timeout < (SaTimeT)SA_TIME_ONE_MICROSECOND; }
 

@@ -23,6 +23,7 @@
 #include "process.h"
 
 #define SLICE_MS 200          /* how long a wait for a reply goes without a look at the daemon */
+#define LEASE_SLICE_MS 20     /* the same for a connection that a lease may end */
 #define BYTE_MS 1000          /* and that for the byte of an event that is there already */
 #define END_PAUSE_NS 10000000L /* a dying process lasts a little longer than its sockets: so long, this often */
 #define END_TRIES 4
@@ -159,6 +160,8 @@ static int daemon_gone(const struct shim *o)
 	return syscall(SYS_ppoll, &fd, 1L, &now, NULL, 8L) > 0 && (fd.revents & (POLLHUP | POLLERR | POLLNVAL)) != 0;
 }
 
+int shim_hung_up(const struct shim *o) { return __atomic_load_n(&o->expired, __ATOMIC_SEQ_CST) || daemon_gone(o); }
+
 /* await_end gives a process that has hung up the time to end: then its files are for us to remove. */
 static void await_end(pid_t pid)
 {
@@ -185,6 +188,7 @@ static void destroy(struct shim *o)
 	struct process *p;
 	core_mask mask;
 
+	lease_destroy(o);
 	if (o->release != NULL)
 		o->release(o);
 	if (o->generation != 0 && (p = current(o, &error)) != NULL) {
@@ -307,14 +311,26 @@ static void give_up(void *argument)
 	shim_put(a->o);
 }
 
-cs_error_t shim_open(enum shim_kind kind, struct shim **object)
+cs_error_t shim_open(enum shim_kind kind, struct shim **object) { return shim_open_timed(kind, NULL, NULL, object); }
+
+/* slice_ms is how long the next wait for a connection may last. 0: it is to end. */
+static int slice_ms(const struct shim *o)
+{
+	int ms = __atomic_load_n(&o->lease, __ATOMIC_RELAXED) != NULL ? LEASE_SLICE_MS : SLICE_MS;
+
+	if (o->timeout != NULL)
+		ms = o->timeout(o->timeout_argument);
+	return ms < SLICE_MS ? ms : SLICE_MS;
+}
+
+cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object)
 {
 	struct opening a;
 	struct pollfd fd;
 	cs_error_t error;
 	core_mask mask;
 	const char *wanted = getenv("COROSYNC_IPC");
-	int rc, greeted = -1;
+	int rc, greeted = -1, ms = -1;
 
 	if (services[kind].name != NULL && (wanted == NULL || *wanted == 0 || strcmp(wanted, "qb") == 0))
 		greeted = qb_greet(services[kind].name);
@@ -326,6 +342,8 @@ cs_error_t shim_open(enum shim_kind kind, struct shim **object)
 			syscall(SYS_close, greeted); /* nor is one cancelled here, and leaves it */
 		return error;
 	}
+	a.o->timeout = timeout;
+	a.o->timeout_argument = argument;
 	a.o->record.service = services[kind].name;
 	a.o->record.number = services[kind].number;
 	a.o->record.wanted = wanted;
@@ -335,14 +353,18 @@ cs_error_t shim_open(enum shim_kind kind, struct shim **object)
 	core_leave(mask);
 	pthread_cleanup_push(give_up, &a);
 	while (rc == EAGAIN && a.o->record.core != NULL) {
+		if (timeout != NULL && (ms = slice_ms(a.o)) == 0)
+			break;
 		fd.fd = a.o->record.fd;
 		fd.events = (short)a.o->record.poll_for;
-		poll(&fd, 1, -1);
+		poll(&fd, 1, ms);
 		mask = core_enter();
 		rc = a.p->core.step(&a.o->record);
 		core_leave(mask);
 	}
-	pthread_cleanup_pop(0);
+	pthread_cleanup_pop(ms == 0);
+	if (ms == 0)
+		return CS_ERR_LIBRARY;
 	if (rc != 0) {
 		shim_finalize(a.o);
 		shim_put(a.o);
@@ -388,7 +410,7 @@ static int await_reply(struct process *p, struct shim *o, struct core_call *call
 	struct timespec until;
 	struct pollfd fds[2];
 	core_mask mask;
-	int taken, rc, gone;
+	int taken, rc, gone, ms;
 
 	for (;;) {
 		if (__atomic_load_n(&o->turn, __ATOMIC_RELAXED) != turn)
@@ -399,8 +421,10 @@ static int await_reply(struct process *p, struct shim *o, struct core_call *call
 			if (sem_trywait(o->record.reply_sem) == 0) {
 				taken = 1;
 			} else {
+				if ((ms = slice_ms(o)) == 0)
+					shutdown(o->record.live_fd, SHUT_RDWR);
 				clock_gettime(CLOCK_MONOTONIC, &until); /* the other one can be set */
-				until.tv_nsec += SLICE_MS * 1000000L;
+				until.tv_nsec += ms * 1000000L;
 				if (until.tv_nsec >= 1000000000L) {
 					until.tv_sec++;
 					until.tv_nsec -= 1000000000L;
@@ -446,7 +470,7 @@ static cs_error_t exchange(struct shim *o, struct core_call *call, int expect)
 	core_mask mask;
 	int rc = 0;
 
-	if (p == NULL)
+	if (p == NULL || (error = lease_run(o)) != CS_OK)
 		return error;
 	pthread_testcancel(); /* what follows does not end in the middle, and may never wait: as in C, a thread that only sends can be ended */
 	turn = lock_requests(o);
@@ -717,7 +741,10 @@ static int take(struct process *p, struct shim *o, int wait, uint64_t most, stru
 		pthread_testcancel();
 		pthread_mutex_lock(&o->events);
 		pthread_cleanup_push(unlock_mutex, &o->events);
-		rc = o->finalized ? EBADF : next(p, o, most, chunk, event);
+		if (o->finalized)
+			rc = EBADF;
+		else
+			rc = __atomic_load_n(&o->expired, __ATOMIC_SEQ_CST) ? ENOTCONN : next(p, o, most, chunk, event);
 		if (rc == EAGAIN && (!wait || ready != 0))
 			rc = idle(p, o, most, chunk, event);
 		pthread_cleanup_pop(1);
@@ -761,7 +788,7 @@ static cs_error_t dispatch(struct shim *o, cs_dispatch_flags_t flags, shim_deliv
 
 	for (;;) {
 		p = current(o, &error);
-		if (p == NULL)
+		if (p == NULL || (error = lease_run(o)) != CS_OK)
 			return error;
 		rc = take(p, o, wait, one ? 1 : UINT64_MAX, &d.chunk, &event);
 		if (rc == EAGAIN)
@@ -803,8 +830,9 @@ cs_error_t shim_fd(uint64_t handle, enum shim_kind kind, int *fd)
 	if (error != CS_OK)
 		return error;
 	*fd = o->record.fd;
+	error = lease_run(o);
 	shim_put(o);
-	return CS_OK;
+	return error;
 }
 
 cs_error_t shim_context_get(uint64_t handle, enum shim_kind kind, void **context)

@@ -46,6 +46,10 @@ enum shim_kind {
 };
 
 struct shim_chunk;
+struct shim_lease;
+
+/* A shim_timeout returns how many milliseconds a wait may last before it is called again. 0 ends the connection. */
+typedef int (*shim_timeout)(void *argument);
 
 /*
  * An object behind a handle. Everything but `extra` belongs to shim.c. Memory lives until the last reference is put
@@ -79,10 +83,22 @@ struct shim {
 		void *pointers[8];
 		unsigned char bytes[64];
 	} extra;
+
+	/* Behind `extra`, whose offset the other libraries have compiled in. */
+	shim_timeout timeout; /* may be NULL */
+	void *timeout_argument;
+	struct shim_lease *lease; /* may be NULL */
+	int expired;              /* the lease has ended the connection */
 };
 
 /* shim_open makes a connection and the handle for it. Nothing is left behind if it fails. */
 EXPORT cs_error_t shim_open(enum shim_kind kind, struct shim **object);
+
+/* shim_open_timed is shim_open for a connection whose setup and requests give up when `timeout` says so. */
+EXPORT cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object);
+
+/* shim_hung_up reports, without waiting, whether a connection has ended. */
+EXPORT int shim_hung_up(const struct shim *object);
 
 /* shim_new makes an object that is no connection. */
 EXPORT cs_error_t shim_new(enum shim_kind kind, struct shim **object);
@@ -141,6 +157,17 @@ static inline int shim_fits(const struct core_event *e, size_t at, uint64_t n, s
  */
 typedef cs_error_t (*shim_deliver)(struct shim *object, struct core_event *event);
 EXPORT cs_error_t shim_dispatch(uint64_t handle, enum shim_kind kind, cs_dispatch_flags_t flags, shim_deliver deliver);
+
+/*
+ * Leases; see lease.c. shim_lease_watch comes before the others. Its first call starts polling with the given request and waits
+ * for the first response. shim_lease_acquire is called between a grant and its delivery to the application, and
+ * shim_lease_release when that ownership ends.
+ */
+#define SHIM_UNLIMITED INT64_MAX /* the remaining time with a service that has no leases */
+EXPORT cs_error_t shim_lease_watch(uint64_t handle, enum shim_kind kind, uint32_t number, uint64_t argument);
+EXPORT cs_error_t shim_lease_acquire(uint64_t handle, enum shim_kind kind);
+EXPORT void shim_lease_release(uint64_t handle, enum shim_kind kind);
+EXPORT cs_error_t shim_lease_remaining(uint64_t handle, enum shim_kind kind, int64_t *remaining);
 
 EXPORT cs_error_t shim_fd(uint64_t handle, enum shim_kind kind, int *fd);
 EXPORT cs_error_t shim_context_get(uint64_t handle, enum shim_kind kind, void **context);

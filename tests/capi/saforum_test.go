@@ -14,12 +14,13 @@ import (
 // saForum are our libraries for services of the SA Forum: the version that most functions of openais 1.1.4 have, and those without any.
 // Functions that openais does not have are in a version of their own.
 var saForum = map[string]struct{ soname, node, plain, newer, functions string }{
-	"SaAmf": {"3", "OPENAIS_AMF_B.01.01", "", "", ""},
+	"SaAmf": {"3", "OPENAIS_AMF_B.01.01", "", "COROSYNC_AMF_LEASE_1.0", "saAmfCSITokenGet saAmfLeaseGet"},
 	"SaClm": {"3", "OPENAIS_CLM_B.01.01", "", "SAFORUM_CLM_B.04.01", "saClmClusterNotificationFree saClmResponse saClmInitialize_4 " +
 		"saClmClusterTrack_4 saClmClusterNodeGet_4 saClmClusterNotificationFree_4 saClmResponse_4"},
 	"SaCkpt": {"3", "OPENAIS_CKPT_B.01.01", "saCkptSectionOverwrite", "SAFORUM_CKPT_B.02.02", "saCkptIOVectorElementDataFree saCkptSectionIdFree"},
 	"SaEvt":  {"3", "OPENAIS_EVT_B.01.01", "saEvtEventAllocate", "SAFORUM_EVT_B.03.01", "saEvtEventPatternFree saEvtLimitGet"},
-	"SaLck":  {"3", "OPENAIS_LCK_B.01.01", "saLckLimitGet saLckLockPurge saLckOptionCheck saLckResourceClose saLckResourceLock", "", ""},
+	"SaLck": {"3", "OPENAIS_LCK_B.01.01", "saLckLimitGet saLckLockPurge saLckOptionCheck saLckResourceClose saLckResourceLock",
+		"COROSYNC_LCK_LEASE_1.0", "saLckLeaseGet saLckLockTokenGet"},
 	"SaMsg": {"4", "OPENAIS_MSG_B.01.01", "saMsgLimitGet saMsgMessageDataFree saMsgMessageSendReceive saMsgMetadataSizeGet " +
 		"saMsgQueueCapacityThresholdsGet saMsgQueueCapacityThresholdsSet saMsgQueueGroupNotificationFree saMsgQueueRetentionTimeSet",
 		"COROSYNC_MSG_ACK_1.0", "saMsgMessagePeek saMsgMessageAcknowledge"},
