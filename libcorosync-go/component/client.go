@@ -27,7 +27,7 @@ type Options struct {
 // goroutine. After ErrLost it is of no use: dial again.
 //
 // When the service is replaced by another version, the connection goes on with that one. Events keep their order, and each is
-// delivered once.
+// delivered once. If the old process fails before it has sent all of its events, the connection ends with ErrLost.
 type Conn struct {
 	name  string
 	event func([]byte)
@@ -53,6 +53,7 @@ type line struct {
 	mu    ctxsync.Mutex // one request at a time is written
 	early [][]byte      // events that came before the handshake had ended
 	ended chan struct{} // closed when all its events have been delivered
+	owes  bool          // the process has announced kindReleased and not sent it; used by the reader only
 }
 
 type reply struct {
@@ -261,7 +262,10 @@ func (c *Conn) read(l *line) {
 		case kindEvent:
 			c.tell(body)
 		case kindMoved:
+			l.owes = number != 0
 			c.move(l)
+		case kindReleased:
+			l.owes = false
 		case kindRefused:
 			c.finish(number, reply{err: refused(body)})
 		default:
@@ -317,7 +321,10 @@ func (c *Conn) move(old *line) {
 		c.moved(next, err)
 		if err == nil {
 			_ = old.conn.CloseWrite() // fails only when the connection has ended
-			<-old.ended
+			if <-old.ended; c.life.Err() != nil {
+				next.conn.Close()
+				return
+			}
 			c.read(next)
 		}
 	}()
@@ -336,12 +343,12 @@ func (c *Conn) moved(next *line, err error) {
 	c.moving = nil
 }
 
-// over ends the connection, unless it goes on elsewhere.
+// over ends the connection, unless it goes on elsewhere and no event can be missing.
 func (c *Conn) over(l *line, err error) {
 	l.conn.Close()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.line == l {
+	if c.line == l || l.owes && c.event != nil {
 		c.fail(fmt.Errorf("%w: %w", ErrLost, err))
 	}
 }

@@ -124,7 +124,7 @@ func TestReplacementOrdersResponsesAndEvents(t *testing.T) {
 	c, old, l := dialScripted(t, Options{Event: func(b []byte) { events <- string(b) }})
 	timesOut(t, "Change", func(ctx context.Context) error { _, err := c.Change(ctx, nil); return err })
 	outstanding, _ := old.expect(kindChange)
-	old.send(kindMoved, 0, "")
+	old.send(kindMoved, 1, "")
 	_ = l.SetDeadline(time.Now().Add(scriptPause))
 	if _, err := l.Accept(); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("the adoption does not wait for the response to a cancelled change: %v", err)
@@ -142,6 +142,7 @@ func TestReplacementOrdersResponsesAndEvents(t *testing.T) {
 	}
 	time.Sleep(scriptPause)
 	old.send(kindEvent, 0, "b")
+	old.send(kindReleased, 0, "")
 	_ = old.conn.Close()
 	for _, want := range []string{"a", "b", "c", "d"} {
 		select {
@@ -152,6 +153,24 @@ func TestReplacementOrdersResponsesAndEvents(t *testing.T) {
 		case <-time.After(scriptTimeout):
 			t.Fatalf("event %q is missing", want)
 		}
+	}
+}
+
+// The old process exits after the adoption, but has not confirmed that it has sent all events.
+func TestIncompleteReplacementIsReported(t *testing.T) {
+	c, old, l := dialScripted(t, Options{Event: func(b []byte) { t.Errorf("event %q follows a gap", b) }})
+	old.send(kindMoved, 1, "")
+	next := acceptScripted(t, l)
+	next.send(kindHello, 7, "2")
+	next.send(kindEvent, 0, "later")
+	if _, _, _, err := readFrame(old.conn); !errors.Is(err, io.EOF) {
+		t.Fatalf("the old connection is not half-closed: %v", err)
+	}
+	_ = old.conn.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), scriptTimeout)
+	defer cancel()
+	if err := c.Wait(ctx); !errors.Is(err, ErrLost) {
+		t.Errorf("got %v, want %v", err, ErrLost)
 	}
 }
 

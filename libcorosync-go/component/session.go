@@ -35,7 +35,7 @@ type session struct {
 	closing bool           // the client sends no more requests
 	moved   bool           // it goes on elsewhere
 	changed bool           // the others know of it
-	lingers bool           // it has moved, and this process still owes it events
+	lingers bool           // it has moved, and this process still owes it events; written under both mutexes
 }
 
 // accept serves clients until the listener is closed.
@@ -283,7 +283,8 @@ func (s *Server) adopted(c Client) bool {
 // releaseAdopted lets the connections of moved clients end.
 func (s *Server) releaseAdopted() {
 	for _, c := range s.sessions {
-		if c.moved && s.adopted(Client{Node: s.self.Node, Number: c.number}) {
+		if c.lingers && s.adopted(Client{Node: s.self.Node, Number: c.number}) {
+			c.write(frame(kindReleased, 0, nil))
 			c.linger(false)
 		}
 	}
@@ -316,7 +317,11 @@ func (s *Server) move() {
 	for _, c := range s.sessions {
 		c.moved = true
 		c.linger(c.changed)
-		c.write(frame(kindMoved, 0, nil))
+		var confirms uint64
+		if c.lingers {
+			confirms = 1
+		}
+		c.write(frame(kindMoved, confirms, nil))
 	}
 	s.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), movePatience)

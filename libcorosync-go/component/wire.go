@@ -24,8 +24,9 @@ const (
 	kindStatus                  // and its answer: lines "key value"
 	kindRefused                 // answer: code, text
 	kindEvent
-	kindMoved // another process has the service now: connect again
-	kindForce // and its empty answer
+	kindMoved    // another process has the service now: connect again. Number: 1 if kindReleased will follow
+	kindForce    // and its empty answer
+	kindReleased // the old process has sent all events up to the adoption
 )
 
 // protocol is the body of the first frame.
