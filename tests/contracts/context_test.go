@@ -298,11 +298,14 @@ func (f *fixture) returnInTime(after time.Duration, tables ...calls) {
 	var running sync.WaitGroup
 	for _, table := range tables {
 		for name, call := range table {
-			result := make(chan error, 1)
-			go func() { result <- call(ctx) }()
+			returned := make(chan struct{})
+			go func() {
+				_ = call(ctx) // some succeed, or are refused at once
+				close(returned)
+			}()
 			running.Go(func() {
 				select {
-				case <-result:
+				case <-returned:
 				case <-time.After(after + slack):
 					f.Errorf("%s ignores its context", name)
 				}

@@ -10,7 +10,7 @@ func twoChannels() *Mailbox {
 	m := NewMailbox(func(uint64) []*Event { return nil })
 	for i := uint64(1); i <= 2; i++ {
 		m.Open(i, 10*i)
-		m.Subscribe(i, i, all)
+		_ = m.Subscribe(i, i, all)
 	}
 	return m
 }
@@ -47,13 +47,13 @@ func TestLossInFullMailbox(t *testing.T) {
 		{"gap", (*Mailbox).Gap, []uint64{1, 2}},
 		{"emptied after the overflow", func(m *Mailbox) {
 			m.Deliver(20, event("dropped", 0))
-			if m.Unsubscribe(1, 1); m.Len() != 1 {
+			if m.Unsubscribe(1, 1).Err() != nil || m.Len() != 1 {
 				t.Errorf("%d events wait, want the notice", m.Len())
 			}
 		}, []uint64{2}},
 		{"the loser has unsubscribed", func(m *Mailbox) {
 			m.Deliver(20, event("dropped", 0))
-			m.Unsubscribe(2, 2)
+			_ = m.Unsubscribe(2, 2)
 		}, nil},
 		{"handed over by release 06049e7", func(m *Mailbox) { m.lost = true }, []uint64{1}},
 	} {

@@ -66,7 +66,7 @@ func scale(b *testing.B, n int) {
 	for i := range n {
 		channel = s.apply(client(uint32(i)), Request{Op: Open, Name: fmt.Append(nil, i), Create: true}).ID
 		box.Open(uint64(i), channel)
-		box.Subscribe(uint64(i), 1, all)
+		_ = box.Subscribe(uint64(i), 1, all)
 	}
 	by, ids := client(uint32(n-1)), make([]uint64, 2*n)
 	for i := range ids {
