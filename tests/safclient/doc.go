@@ -8,4 +8,8 @@
 //	safclient count NAME          adds one to the number in it, again and again
 //	safclient use                 uses all services, and says how far it has come with each. It ends if anything is lost, or comes twice
 //	safclient watch               says a line for each view: its nodes with = (was there), + (came) or - (left)
+//	safclient send QUEUE TEXT
+//	safclient drain QUEUE         prints and removes all messages; creates a persistent queue if there is none
+//	safclient status SERVICE      prints the status lines of a replicated service
+//	safclient agent               performs the requests of a linearizability test; see tests/internal/register
 package main

@@ -15,6 +15,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/clm"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/lck"
+	"github.com/corosync-go/corosync/tests/internal/register"
 )
 
 func run(ctx context.Context, args []string) error {
@@ -31,8 +32,17 @@ func run(ctx context.Context, args []string) error {
 		return watch(ctx)
 	case len(args) == 1 && args[0] == "use":
 		return use(ctx)
+	case len(args) == 3 && args[0] == "send", len(args) == 2 && args[0] == "drain":
+		return useQueue(ctx, args[0], args[1], args[2:])
+	case len(args) == 2 && args[0] == "status":
+		status, err := register.ServiceStatus(ctx, args[1])
+		fmt.Print(status)
+		return err
+	case len(args) == 1 && args[0] == "agent":
+		return register.Serve(os.Stdin, os.Stdout)
 	}
-	return fmt.Errorf("usage: safclient lock NAME | block NAME | write NAME TEXT | read NAME | count NAME | use | watch")
+	return fmt.Errorf("usage: safclient lock NAME | block NAME | write NAME TEXT | read NAME | count NAME | use | watch | " +
+		"send QUEUE TEXT | drain QUEUE | status SERVICE | agent")
 }
 
 func lock(ctx context.Context, name string) error {

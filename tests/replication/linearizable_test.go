@@ -1,0 +1,110 @@
+//go:build linux
+
+package replication
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/register"
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// roundLength is the time between two checks that a healed cluster makes progress.
+const roundLength = 30 * time.Second
+
+// scenario is a cluster whose first nodes run the service. The others only vote.
+type scenario struct {
+	name            string
+	nodes, replicas int
+	durable, long   bool
+}
+
+var scenarios = []scenario{
+	{name: "memory-2of3", nodes: 3, replicas: 2},
+	{name: "durable-3of3", nodes: 3, replicas: 3, durable: true},
+	{name: "memory-3of3", nodes: 3, replicas: 3, long: true},
+	{name: "memory-4of5", nodes: 5, replicas: 4, long: true},
+	{name: "durable-2of3", nodes: 3, replicas: 2, durable: true, long: true},
+}
+
+// TestLinearizable checks the history of checkpoint clients under overlapping faults, and that the service recovers by itself.
+func TestLinearizable(t *testing.T) {
+	duration, long := 7*time.Second, os.Getenv("COROSYNC_LONG_TESTS") != "" || os.Getenv("COROSYNC_SOAK") != ""
+	if long {
+		duration = register.Duration(t, 2*time.Minute)
+	}
+	for _, s := range scenarios {
+		if long || !s.long {
+			t.Run(s.name, func(t *testing.T) {
+				t.Parallel()
+				s.run(t, duration)
+			})
+		}
+	}
+}
+
+func (s scenario) run(t *testing.T, duration time.Duration) {
+	seed, cfgtool := register.Seed(t), netns.BuildGo(t, cfgtoolPackage)
+	c, replicas := s.start(t)
+	w := startWorkload(t, c, seed, replicas)
+	must(t, w.AwaitProgress(recoveryTimeout))
+	for _, id := range replicas {
+		if len(c.Node(id).ServicePIDs(register.Service)) != 1 {
+			t.Fatalf("node %d: the service process was not found", id)
+		}
+		if status := w.Status(id, recoveryTimeout); hasLine(status, "durable yes") != s.durable {
+			t.Fatalf("node %d: want durable=%t, got status %q", id, s.durable, status)
+		}
+	}
+	in := &injector{
+		t: t, cluster: c, workload: w, replicas: replicas, durable: s.durable, random: rand.New(rand.NewPCG(seed, 0)),
+		cfgtool: cfgtool, counts: map[string]int{},
+	}
+	var slowest time.Duration
+	for end := time.Now().Add(duration); time.Now().Before(end); {
+		in.run(min(roundLength, time.Until(end)))
+		if s.durable && in.counts["kill all nodes"] == 0 {
+			in.repairAll()
+			must(t, w.AwaitProgress(recoveryTimeout))
+			in.inject(fault{name: "kill all nodes", start: (*injector).killAll})
+		}
+		in.repairAll()
+		healed := time.Now()
+		must(t, w.AwaitProgress(recoveryTimeout))
+		slowest = max(slowest, time.Since(healed))
+	}
+	t.Logf("faults: %v; slowest recovery: %v", in.counts, slowest.Round(time.Millisecond))
+	w.Verify(t, recoveryTimeout)
+	for _, n := range c.Nodes {
+		checkNoPanic(t, n)
+	}
+}
+
+func (s scenario) start(t *testing.T) (c *netns.Cluster, replicas []int) {
+	dir := t.TempDir()
+	netns.BuildGo(t, clientPackage)
+	netns.Install(t, dir, netns.BuildGo(t, daemonPackage), netns.BuildGo(t, pluginPackage))
+	c = netns.New(t, netns.Options{Nodes: s.nodes, Daemon: daemonIn(dir)})
+	service := fmt.Sprintf("service {\nname: %s\n", register.Service)
+	if s.durable {
+		service += "durable: yes\n"
+	}
+	for _, n := range c.Nodes[:s.replicas] {
+		must(t, n.WriteConf(c.Opt.Conf()+service+"}\n"))
+		replicas = append(replicas, n.ID)
+	}
+	c.UpAndFormed(recoveryTimeout)
+	return c, replicas
+}
+
+// checkNoPanic finds crashes that the supervisor's restart would otherwise hide.
+func checkNoPanic(t *testing.T, n *netns.Node) {
+	if line := regexp.MustCompile(`.*\b(panic|fatal error): .*`).FindString(n.ReadLog() + n.Proc().Output()); line != "" {
+		t.Errorf("%s: %s", n.Name, line)
+	}
+}
