@@ -29,6 +29,7 @@ type guest struct {
 	process *os.Process
 	off     chan struct{} // closed when process has exited
 	jobs    io.Writer
+	serial  *os.File // the host's end of /dev/virtio-ports/workload
 	lastJob int
 }
 

@@ -49,9 +49,12 @@ func (g *guest) powerOn(t *testing.T, accel string) {
 	must(t, err)
 	defer func() { _ = log.Close() }()
 
+	serial := g.newSerialPort(t)
+	defer func() { _ = serial.Close() }()
+
 	cmd := exec.Command(qemu, g.qemuArguments(accel)...)
 	cmd.Stderr = log
-	cmd.ExtraFiles = []*os.File{port}
+	cmd.ExtraFiles = []*os.File{port, serial}
 	// With autogroup scheduling, a separate session gives each guest its own share of a busy host.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	g.jobs, err = cmd.StdinPipe()
@@ -63,6 +66,16 @@ func (g *guest) powerOn(t *testing.T, accel string) {
 		_ = cmd.Wait() // the logs show why QEMU exited
 		close(off)
 	}()
+}
+
+// newSerialPort sets g.serial and returns QEMU's end of the connection.
+func (g *guest) newSerialPort(t *testing.T) *os.File {
+	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
+	must(t, err)
+	host := os.NewFile(uintptr(pair[0]), "serial port")
+	t.Cleanup(func() { _ = host.Close() })
+	g.serial = host
+	return os.NewFile(uintptr(pair[1]), "serial port")
 }
 
 func (g *guest) qemuArguments(accel string) []string {
@@ -82,6 +95,7 @@ func (g *guest) qemuArguments(accel string) []string {
 		"-virtfs", "local,mount_tag=host,security_model=none,path=" + g.dir,
 		"-chardev", "file,id=console,append=on,path=" + g.path("console.log"), "-serial", "chardev:console",
 		"-chardev", "stdio,id=jobs", "-device", "virtio-serial-pci", "-device", "virtserialport,chardev=jobs,name=jobs",
+		"-chardev", "socket,id=workload,fd=4", "-device", "virtserialport,chardev=workload,name=workload",
 		// Completed writes must survive the death of QEMU, but not that of the host.
 		"-drive", "if=virtio,format=qcow2,cache=writethrough,cache.no-flush=on,file=" + g.rootDisk,
 	}

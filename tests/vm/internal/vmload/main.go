@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/register"
 )
 
 func main() {
@@ -24,8 +26,14 @@ func run(args []string) error {
 		return hold(args[1], args[2])
 	case len(args) == 2 && args[0] == "trylock":
 		return tryLock(args[1])
+	case len(args) == 2 && args[0] == "registers":
+		port, err := os.OpenFile(args[1], os.O_RDWR, 0)
+		if err != nil {
+			return err
+		}
+		return register.Serve(port, port)
 	}
-	return errors.New("usage: vmload write DIR PREFIX | soak PREFIX | hold FILE MARKER | trylock FILE")
+	return errors.New("usage: vmload write DIR PREFIX | soak PREFIX | hold FILE MARKER | trylock FILE | registers PORT")
 }
 
 // repeat calls round until PREFIX.stop exists. The pause limits the load on emulated guests.

@@ -51,3 +51,24 @@ mount_filesystems() {
 	mount -t gfs2 "${disk[gfs2]}" /mnt/gfs2
 	mount -t ocfs2 "${disk[ocfs2]}" /mnt/ocfs2
 }
+
+# isolate SECONDS drops all outgoing packets, and leaves the link and the address up.
+isolate() {
+	tc qdisc add dev eth0 root pfifo limit 0
+	sleep "$1"
+	tc qdisc del dev eth0 root
+}
+
+# signal_daemon SIGNAL
+signal_daemon() {
+	systemctl kill --kill-whom=main --signal="$1" corosync || true
+}
+
+# signal_services SIGNAL signals the unit's processes that run built-in services.
+signal_services() {
+	for pid in $(</sys/fs/cgroup/system.slice/corosync.service/cgroup.procs); do
+		if [[ $(readlink "/proc/$pid/exe") == */corosync-plugin ]]; then
+			kill -"$1" "$pid" || true
+		fi
+	done
+}
