@@ -26,5 +26,8 @@
 //
 // [TestCkptbench] is about checkpoints: our service beside openais 1.1.4, with openais' own program and library.
 //
+// [TestEtcd], [TestReleasedServices] and [TestJoin] measure the replicated services: durable writes beside etcd, in-memory speed
+// beside the latest release, and the cost of a state transfer. Their client is internal/svcload.
+//
 // It answers to test/cpgbench.c of corosync, which knows no second daemon.
 package bench

@@ -171,7 +171,7 @@ func (t *table) String() string {
 	for _, r := range t.rows {
 		target := ""
 		if r.target > 0 {
-			target = fmt.Sprintf("%.1f", r.target)
+			target = fmt.Sprintf("%.2f", r.target)
 			if r.ratio < r.target {
 				target += " missed"
 			}

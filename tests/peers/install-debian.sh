@@ -6,7 +6,7 @@
 #
 #   install-debian.sh          everything for `make test`
 #   install-debian.sh minimal  without Pacemaker and qdevice
-#   install-debian.sh long     also what `make test-long` needs: RPM tools, a cross compiler, QEMU
+#   install-debian.sh long     also what `make test-long` needs: RPM tools, a cross compiler, QEMU, etcd
 set -eu
 
 if [ "$(id -u)" != 0 ]; then
@@ -30,7 +30,7 @@ if [ "${1:-}" != minimal ]; then
     )
 fi
 if [ "${1:-}" = long ]; then
-    packages+=(rpm createrepo-c gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-x86 qemu-utils e2fsprogs)
+    packages+=(rpm createrepo-c gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-x86 qemu-utils e2fsprogs etcd-server)
 fi
 
 missing=()

@@ -1,0 +1,101 @@
+//go:build linux
+
+package bench
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// TestEtcd compares durable 256-byte writes with etcd's, on three nodes that share one disk. Each side first tries several
+// placements of its clients, and is then measured with its fastest.
+func TestEtcd(t *testing.T) {
+	s := readSettings(t)
+	netns.Need(t, "etcd")
+	requireDisk(t)
+	load := netns.BuildGo(t, svcloadPackage)
+	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService)
+	etcd := startEtcd(t)
+	tab := table{heads: [2]string{"etcd", "ckpt"}}
+	for _, row := range []struct {
+		clients int
+		target  float64
+	}{{1, 1}, {64, 2}} {
+		name := fmt.Sprintf("durable writes, clients: %d", row.clients)
+		if !s.rows.MatchString(name) {
+			continue
+		}
+		leader := []*netns.Node{etcdLeader(etcd, load)}
+		forEtcd := []placement{etcdPlacement("etcd, on the leader", leader, load, false)}
+		forOurs := []placement{onNodes("ckpt, on one node", ours.Nodes[:1], load, "ckpt")}
+		if row.clients > 1 {
+			forEtcd = append(forEtcd,
+				etcdPlacement("etcd, on the leader, shared connection", leader, load, true),
+				etcdPlacement("etcd, on all nodes", etcd.Nodes, load, false),
+				etcdPlacement("etcd, on all nodes, shared connections", etcd.Nodes, load, true))
+			forOurs = append(forOurs, onNodes("ckpt, on all nodes", ours.Nodes, load, "ckpt"))
+		}
+		tab.compareRates(t, s, name, row.clients, fastest(t, s, row.clients, forEtcd), fastest(t, s, row.clients, forOurs), row.target)
+	}
+	tab.report(t, s)
+}
+
+func fastest(t *testing.T, s settings, clients int, candidates []placement) (best placement) {
+	most := -1.0
+	for _, p := range candidates {
+		rate := p.rate(t, s, clients)
+		t.Logf("%s, clients: %d: %.0f op/s", p.name, clients, rate)
+		if rate > most {
+			best, most = p, rate
+		}
+	}
+	return best
+}
+
+func clientURL(n *netns.Node) string { return "http://" + n.IP(0) + ":2379" }
+func peerURL(n *netns.Node) string   { return "http://" + n.IP(0) + ":2380" }
+
+func etcdPlacement(name string, nodes []*netns.Node, load string, shared bool) placement {
+	return placement{name, nodes, func(n *netns.Node) []string {
+		return []string{load, "-endpoint=" + clientURL(n), fmt.Sprint("-shared=", shared), "etcd"}
+	}}
+}
+
+// startEtcd runs etcd with its default settings. No corosync daemon runs on these nodes.
+func startEtcd(t *testing.T) *netns.Cluster {
+	c := netns.New(t, netns.Options{Nodes: 3, Dir: diskDir, Daemon: netns.GoDaemon(t)})
+	var members []string
+	for _, n := range c.Nodes {
+		members = append(members, n.Name+"="+peerURL(n))
+	}
+	for _, n := range c.Nodes {
+		n.Spawn("etcd", "env", "no_proxy=*", "NO_PROXY=*", "etcd", "--name", n.Name, "--data-dir", "/var/lib/corosync/etcd",
+			"--listen-client-urls", clientURL(n), "--advertise-client-urls", clientURL(n),
+			"--listen-peer-urls", peerURL(n), "--initial-advertise-peer-urls", peerURL(n), "--initial-cluster", strings.Join(members, ","))
+	}
+	t.Log(strings.Split(c.Node(1).Exec("etcd", "--version"), "\n")[0])
+	return c
+}
+
+func etcdLeader(c *netns.Cluster, load string) (leader *netns.Node) {
+	c.Eventually(formTimeout, func() error {
+		for _, n := range c.Nodes {
+			r, err := runLoad(n, load, "-endpoint="+clientURL(n), "leader")
+			if err != nil {
+				return err
+			}
+			if r["leader"] == 1 {
+				leader = n
+			}
+		}
+		if leader == nil {
+			return errors.New("etcd has no leader")
+		}
+		return nil
+	})
+	return leader
+}
