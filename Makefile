@@ -32,7 +32,7 @@ DURATION    ?= 10m
 LDFLAGS     ?=
 SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE
 # Each step is the arguments of one make.
-LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' bench test-vm
+LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak bench test-vm
 
 # That file begins with targets of its own.
 .DEFAULT_GOAL := all
@@ -41,7 +41,7 @@ include libcorosync-go/shim/libs.mk
 export CGO_ENABLED ?= 0
 export SEEDS SEED FIRST LOG
 
-.PHONY: all build modules compat compat-baseline check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos netns interop bench lint pkgconfig install demo package clean help
+.PHONY: all build modules compat compat-baseline check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos soak netns interop bench lint pkgconfig install demo package clean help
 
 all: build
 
@@ -76,14 +76,14 @@ test: modules ## go vet, then every test; names at the end what was skipped and 
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
-test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, bench, test-vm
+test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, soak, bench, test-vm
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
 
 test-slow: modules ## every test, including those that need COROSYNC_LONG_TESTS: measurements, Pacemaker, packages
 	COROSYNC_LONG_TESTS=1 $(GO) run ./tests/runtests -serial -timeout 4h
 
-test-vm: ## GFS2, OCFS2, sbd and the watchdog on Debian's kernel under QEMU
+test-vm: ## GFS2, OCFS2, sbd, the watchdog and durable checkpoints on Debian's kernel under QEMU
 	COROSYNC_VM_TESTS=1 $(GO) test -count=1 -timeout 0 -v ./tests/vm
 
 # The cluster tests run the daemon as a separate, uninstrumented process, and a simulated cluster has one goroutine.
@@ -108,6 +108,9 @@ sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 chaos: ## faults of all kinds on real rings of ours, the C daemon and both: DURATION=1h of them in all, SEED=x to repeat a ring
 	COROSYNC_CHAOS=$(DURATION) COROSYNC_CHAOS_SEED=$(SEED) $(GO) test -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns
 
+soak: ## replicated services under overlapping faults, checked for linearizability: five clusters in parallel for DURATION, SEED=x to repeat
+	COROSYNC_SOAK=$(DURATION) $(GO) test -count=1 -timeout 0 -parallel 5 -v -run 'TestLinearizable$$' ./tests/replication
+
 sim-mutants: ## deliberately broken daemons, each of which the simulation must find out; names any that survives (MUTANTS=name,name: only those)
 	MUTANTS="$(or $(MUTANTS),all)" $(GO) test -count=1 -timeout 0 -v -run 'TestMutants$$|TestCodeMutants$$' ./tests/sim
 
@@ -117,9 +120,9 @@ netns: ## real daemons in network namespaces (root or user namespaces)
 interop: ## with Debian's corosync, its clients, Pacemaker, qdevice
 	$(GO) run ./tests/runtests ./tests/interop
 
-bench: ## beside the C daemon in one run, ratios; then the Go benchmarks of the packages
+bench: modules ## beside the C daemon, etcd and the latest release in one run, ratios; then the Go benchmarks of the packages
 	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./libcorosync-go/...
-	@if [ -d tests/bench ]; then echo "COROSYNC_BENCH=1 $(GO) test -count=1 -v ./tests/bench"; COROSYNC_BENCH=1 $(GO) test -count=1 -v -timeout 30m ./tests/bench; fi
+	@if [ -d tests/bench ]; then echo "COROSYNC_BENCH=1 $(GO) test -count=1 -v ./tests/bench"; COROSYNC_BENCH=1 $(GO) test -count=1 -v -timeout 1h ./tests/bench; fi
 
 lint: ## gofmt, go vet, the rules of tests/arch, golangci-lint on new files
 	@out=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$out" ]; then echo "not gofmt-ed:" $$out; exit 1; fi
