@@ -42,7 +42,7 @@ type Client struct {
 
 	mu      sync.Mutex // guards the next ones
 	current *session
-	abort   context.CancelFunc // ends the latest attempt to connect
+	abort   *context.CancelFunc // ends the latest attempt to connect; a pointer keeps Client comparable
 	closed  bool
 }
 
@@ -90,7 +90,7 @@ func (c *Client) session(ctx context.Context) (*session, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	c.mu.Lock()
-	c.abort = cancel
+	c.abort = &cancel
 	c.mu.Unlock()
 	if s, err := c.connected(); s != nil || err != nil {
 		return s, err
@@ -132,7 +132,7 @@ func (c *Client) Close() error {
 		c.current.end()
 	}
 	if c.abort != nil {
-		c.abort()
+		(*c.abort)()
 	}
 	return nil
 }
