@@ -79,7 +79,11 @@ type Queue struct {
 	c    *Client
 	name string
 	id   uint32
+	*receiver
+}
 
+// receiver is the state of the calls that wait for messages. A pointer to it keeps Queue comparable.
+type receiver struct {
 	closed     context.Context // ends when Close is called
 	markClosed context.CancelFunc
 
@@ -115,7 +119,7 @@ func (c *Client) open(ctx context.Context, name string, r *ais.Request) (*Queue,
 	if err != nil {
 		return nil, call.Failed(err, reasons, "msg: open %q", name)
 	}
-	q := &Queue{c: c, name: name, id: a.Uint32(24)}
+	q := &Queue{c: c, name: name, id: a.Uint32(24), receiver: new(receiver)}
 	q.closed, q.markClosed = context.WithCancel(context.Background())
 	return q, nil
 }
