@@ -125,7 +125,7 @@ func (m *Machine) sendReport() {
 	}
 	r := report{
 		ring: m.ring, previous: m.previous, holds: m.marked.holds, vouched: m.marked.vouched, first: m.first, established: m.established, floor: m.floor,
-		configured: m.configured, record: record,
+		tip: m.tip, configured: m.configured, record: record,
 		flags: flagIf(m.options.Log != nil, flagDurable) | flagIf(m.recovered, flagRecovered) | flagIf(m.marked.legacy, flagLegacy) |
 			flagIf(m.force, flagForce) | flagIf(m.retiring[m.self], flagRetiring) | flagIf(m.unknownLeases, flagUnknownLeases),
 	}
@@ -197,6 +197,12 @@ func (m *Machine) attempt() {
 		k := m.marked
 		obsolete := func(id uint64) bool { return !record.has(Session{ID: id}) }
 		k.vouched = append(slices.DeleteFunc(slices.Clone(k.vouched), obsolete), s.ID)
+		for _, member := range m.members { // an equal history may have come through other sessions
+			if r := m.reports[member]; r.stamp == m.stamp && r.tip != 0 && !slices.Contains(m.lineage, r.tip) {
+				m.descend(r.tip)
+				m.logMark(m.marked, r.tip)
+			}
+		}
 		m.descend(s.ID)
 		m.logMark(k, s.ID)
 		m.barrier = m.logged

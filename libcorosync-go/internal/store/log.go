@@ -45,6 +45,8 @@ type Log struct {
 	db      *bolt.DB
 	head    head
 	pending *imageWriter
+	size    int64 // of the used part of the file
+	trimmed int64 // bytes that had been written at the last trim
 }
 
 // operation is a batch of records, or an image.
@@ -202,7 +204,8 @@ func (l *Log) commit(batches []operation, recency [2]uint64) error {
 		return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
 	}
 	l.head.Recency = recency
-	return l.db.Update(func(tx *bolt.Tx) error {
+	err := l.db.Update(func(tx *bolt.Tx) error {
+		l.size = tx.Size()
 		last := len(l.head.Batches) - 1
 		for _, o := range batches {
 			if err := put(tx, logBucket(l.head.Image+uint64(last)), key(l.head.Batches[last]), o.batch); err != nil {
@@ -217,6 +220,10 @@ func (l *Log) commit(batches []operation, recency [2]uint64) error {
 		}
 		return putHead(tx, l.head)
 	})
+	if err == nil {
+		l.trim()
+	}
+	return err
 }
 
 func (l *Log) setBusy(since time.Time) {
