@@ -55,7 +55,13 @@ func (q *Queue) Peek(ctx context.Context) (Message, error) {
 func (q *Queue) Acknowledge(ctx context.Context, m Message) error {
 	var err error = cserr.InvalidParam
 	if m.receipt != 0 {
-		err = supported(q.c.c.Release(ctx, q.request(reqAcknowledge, 296).Uint64(288, m.receipt)))
+		err = call.Release(ctx, func(ctx context.Context) error {
+			_, err := q.c.c.Do(ctx, q.request(reqAcknowledge, 296).Uint64(288, m.receipt))
+			if errors.Is(err, cserr.Timeout) { // a partition has begun or ended, and the outcome is unknown
+				return cserr.TryAgain
+			}
+			return supported(err)
+		})
 	}
 	return call.Failed(err, acknowledgeReasons, "msg: acknowledge a message of %q", q.name)
 }

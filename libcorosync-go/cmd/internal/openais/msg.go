@@ -652,6 +652,10 @@ func (s *queues) putBack(c *client, r message) {
 		c.fail(r, cserr.NotExist)
 		return
 	}
+	if !s.host.server.Current() { // the primary may have dropped this client, and would reject the change
+		c.fail(r, cserr.TryAgain)
+		return
+	}
 	s.simple(c, r, msg.Request{Op: msg.Return, ID: o.id, Message: o.last})
 	o.last = nil
 }
