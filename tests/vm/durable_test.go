@@ -50,6 +50,7 @@ func TestDurableCheckpoints(t *testing.T) {
 			for g, job := range jobs {
 				g.finish(t, job)
 			}
+			step(t, "all faults are repaired")
 			must(t, w.AwaitProgress(stepTimeout))
 			c.stayAlive(t, time.Duration(1000+random.IntN(2000))*time.Millisecond)
 		}
