@@ -197,12 +197,7 @@ func (m *Machine) attempt() {
 		k := m.marked
 		obsolete := func(id uint64) bool { return !record.has(Session{ID: id}) }
 		k.vouched = append(slices.DeleteFunc(slices.Clone(k.vouched), obsolete), s.ID)
-		for _, member := range m.members { // an equal history may have come through other sessions
-			if r := m.reports[member]; r.stamp == m.stamp && r.tip != 0 && !slices.Contains(m.lineage, r.tip) {
-				m.descend(r.tip)
-				m.logMark(m.marked, r.tip)
-			}
-		}
+		m.inherit()
 		m.descend(s.ID)
 		m.logMark(k, s.ID)
 		m.barrier = m.logged
@@ -216,6 +211,24 @@ func (m *Machine) writeRecord(r Record) bool {
 		m.failure = fmt.Errorf("writing the voting record: %w", err)
 	}
 	return m.failure == nil
+}
+
+// inherit adds the sessions to the lineage in which no acknowledged change can be missing from this history: those that
+// have led to an equal one, and those that a member vouches for.
+func (m *Machine) inherit() {
+	for _, member := range m.members {
+		r := m.reports[member]
+		ids := slices.Clone(r.vouched)
+		if r.stamp == m.stamp && r.tip != 0 {
+			ids = append(ids, r.tip)
+		}
+		for _, id := range ids {
+			if !slices.Contains(m.lineage, id) {
+				m.descend(id)
+				m.logMark(m.marked, id)
+			}
+		}
+	}
 }
 
 // descend adds a session to the lineage.
@@ -248,8 +261,8 @@ func (m *Machine) establish(place uint64) {
 		m.phase = Moving
 	} else {
 		m.phase, m.recovered = Running, false
-		m.logEstablished()
 		m.logMark(mark{holds: p.session.Number, ring: m.ring}, 0)
+		m.logEstablished()
 		m.barrier = m.logged
 	}
 	m.goOn(place)
