@@ -17,7 +17,7 @@ type report struct {
 	first, established uint64
 	// floor is a number that the next session must exceed, so that fencing tokens increase.
 	floor      uint64
-	tip        uint64 // see standing
+	recent     []uint64 // the end of the lineage
 	configured []uint32
 	record     Record
 }
@@ -44,8 +44,8 @@ func (r *report) is(f reportFlags) bool { return r.flags&f != 0 }
 
 // append encodes the part of protocol 2. Later protocols may add fields behind it.
 func (r *report) append(b []byte) []byte {
-	b = appendNumbers(b, uint64(r.flags), r.ring, r.previous, r.holds, r.first, r.established, r.floor, r.tip)
-	b = appendList(appendList(b, r.vouched), r.configured)
+	b = appendNumbers(b, uint64(r.flags), r.ring, r.previous, r.holds, r.first, r.established, r.floor)
+	b = appendList(appendList(appendList(b, r.recent), r.vouched), r.configured)
 	b = appendList(b, r.record.Holders)
 	b = appendNumbers(b, uint64(flagIf(r.record.Durable, flagDurable)), uint64(len(r.record.Attempts)))
 	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
@@ -57,7 +57,7 @@ func (r *report) append(b []byte) []byte {
 func parseReport(in *reader, from Member, h here) *report {
 	r := &report{
 		here: h, member: from, flags: reportFlags(in.u64()), ring: in.u64(), previous: in.u64(), holds: in.u64(),
-		first: in.u64(), established: in.u64(), floor: in.u64(), tip: in.u64(),
+		first: in.u64(), established: in.u64(), floor: in.u64(), recent: readList[uint64](in),
 		vouched: readList[uint64](in), configured: readList[uint32](in),
 	}
 	r.record.Holders, r.record.Durable = readList[uint32](in), in.u64() != 0

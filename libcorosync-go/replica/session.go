@@ -15,7 +15,8 @@ const (
 	// tokenTick is the unit in which the session numbers of an ephemeral state follow the wall clock.
 	tokenTick = time.Second / 64
 	// maxLineage bounds the sessions that a history remembers. An older ancestor counts as diverged.
-	maxLineage = 4096
+	// A report has the last recentLineage of them.
+	maxLineage, recentLineage = 4096, 32
 )
 
 // standing is what a member of protocol 2 keeps from round to round.
@@ -125,7 +126,7 @@ func (m *Machine) sendReport() {
 	}
 	r := report{
 		ring: m.ring, previous: m.previous, holds: m.marked.holds, vouched: m.marked.vouched, first: m.first, established: m.established, floor: m.floor,
-		tip: m.tip, configured: m.configured, record: record,
+		recent: m.lineage[max(len(m.lineage)-recentLineage, 0):], configured: m.configured, record: record,
 		flags: flagIf(m.options.Log != nil, flagDurable) | flagIf(m.recovered, flagRecovered) | flagIf(m.marked.legacy, flagLegacy) |
 			flagIf(m.force, flagForce) | flagIf(m.retiring[m.self], flagRetiring) | flagIf(m.unknownLeases, flagUnknownLeases),
 	}
@@ -216,14 +217,19 @@ func (m *Machine) writeRecord(r Record) bool {
 // inherit adds the sessions to the lineage in which no acknowledged change can be missing from this history: those that
 // have led to an equal one, and those that a member vouches for.
 func (m *Machine) inherit() {
+	known := make(map[uint64]bool, len(m.lineage))
+	for _, id := range m.lineage {
+		known[id] = true
+	}
 	for _, member := range m.members {
 		r := m.reports[member]
 		ids := slices.Clone(r.vouched)
-		if r.stamp == m.stamp && r.tip != 0 {
-			ids = append(ids, r.tip)
+		if r.stamp == m.stamp {
+			ids = append(ids, r.recent...)
 		}
 		for _, id := range ids {
-			if !slices.Contains(m.lineage, id) {
+			if !known[id] {
+				known[id] = true
 				m.descend(id)
 				m.logMark(m.marked, id)
 			}
