@@ -58,7 +58,7 @@ func (c *Client) dial(ctx context.Context) (*conn.Conn, error) {
 func Reasons(own call.Reasons) call.Reasons {
 	all := call.Reasons{
 		call.NotRunning:   "the service has ended",
-		cserr.TryAgain:    "this part of the cluster has no quorum",
+		cserr.TryAgain:    "this part of the cluster has no quorum, or the service waits for a node",
 		cserr.Timeout:     "this part of the cluster has just lost its quorum, and nobody knows whether it was done",
 		cserr.NoResources: "the service is full",
 		cserr.NameTooLong: fmt.Sprintf("the name has more than %d bytes", NameMax),

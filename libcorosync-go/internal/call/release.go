@@ -22,7 +22,7 @@ const (
 // it fails with [cserr.TryAgain]. release must fail with another error once its connection has ended.
 //
 // Release returns the final result. If there is none [Grace] after the end of ctx, it returns the error of ctx, and the attempts
-// continue in the background.
+// continue in the background. If ctx has no deadline, it likewise returns TryAgain once that has lasted for Grace.
 func Release(ctx context.Context, release func(ctx context.Context) error) error {
 	return new(Sequence).Release(ctx, release)
 }
@@ -48,11 +48,20 @@ type Sequence struct{ mu ctxsync.Mutex }
 
 // Release is [Release] after the earlier calls of the sequence.
 func (s *Sequence) Release(ctx context.Context, release func(context.Context) error) error {
-	result := make(chan error, 1)
+	result := make(chan error, 2)
+	_, patient := ctx.Deadline()
 	go func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		result <- Retry(context.WithoutCancel(ctx), release)
+		begin := time.Now()
+		result <- Retry(context.WithoutCancel(ctx), func(ctx context.Context) error {
+			err := release(ctx)
+			if !patient && errors.Is(cserr.From(err), cserr.TryAgain) && time.Since(begin) > Grace {
+				patient = true
+				result <- err
+			}
+			return err
+		})
 	}()
 	grace, cancel := WithGrace(ctx)
 	defer cancel()

@@ -101,3 +101,22 @@ func TestAcquire(t *testing.T) {
 		})
 	}
 }
+
+// A deferred Close with a context that never ends must not hang without quorum.
+func TestReleaseWithoutDeadline(t *testing.T) {
+	quorum, released := make(chan struct{}), make(chan struct{})
+	err := Release(context.Background(), func(context.Context) error {
+		select {
+		case <-quorum:
+			close(released)
+			return nil
+		default:
+			return cserr.TryAgain
+		}
+	})
+	if !errors.Is(err, cserr.TryAgain) {
+		t.Errorf("got %v, want TryAgain", err)
+	}
+	close(quorum)
+	<-released
+}
