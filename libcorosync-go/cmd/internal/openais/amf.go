@@ -81,7 +81,7 @@ type manager struct {
 	left    chan struct{} // closed when the state no longer has the agent; nil unless leave waits for that
 
 	leased   func() bool
-	deadline time.Duration // of the lease, as the keepers know it
+	deadline time.Duration // of the lease
 	deferred []func()      // assignments that wait for a lease
 }
 

@@ -12,6 +12,10 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/amf"
 )
 
+// killLead is how long a component is killed before it would be notified. One that exits by itself first orphans its children,
+// which its keeper cannot find if it was started by hand.
+const killLead = 100 * time.Millisecond
+
 func (m *manager) needsNoQuorum(r message) bool { return r.id() == amfLease || r.id() == amfToken }
 
 func (m *manager) updateDeadline() {
@@ -25,7 +29,7 @@ func (m *manager) renewed() {
 	for _, r := range m.running {
 		for _, k := range []*keeper.Keeper{r.keeper, r.ending} {
 			if k != nil {
-				k.Extend(m.deadline)
+				k.Extend(m.deadline - killLead)
 			}
 		}
 	}
@@ -44,8 +48,8 @@ func (m *manager) revoked() {
 	m.deadline, m.deferred = 0, nil
 	m.halt("the lease has ended")
 	for _, r := range m.running {
-		if r.client != nil {
-			m.host.out.Drop(r.client.id)
+		if c := r.client; c != nil {
+			m.host.after(killLead, func() { m.host.out.Drop(c.id) })
 		}
 	}
 }
@@ -64,7 +68,7 @@ func (m *manager) keep(l amf.Life, r *running, cmd *exec.Cmd) error {
 		})
 	}
 	k, err := keeper.Start(keeper.Options{
-		Name: l.Name, Command: cmd, Deadline: m.deadline,
+		Name: l.Name, Command: cmd, Deadline: m.deadline - killLead,
 		Failed: func(status int) {
 			starting := func() bool { return m.presence(l.Name) == amf.Starting }
 			report(starting, "has ended with status %d before it has registered", status)
@@ -89,7 +93,7 @@ func (m *manager) register(c *client, r message, name string) {
 	}
 	c.change(r, amf.Request{Op: amf.Register, Name: name, Now: time.Now().UnixNano()}.Append(),
 		func(answer []byte) { c.fail(r, registered(answer)) },
-		func(answer []byte) { registered(answer) })
+		func(answer []byte) { _ = registered(answer) }) // the client has had a timeout
 }
 
 // adopt passes the process that has registered a component to its keeper. It may have been started by hand.
