@@ -26,6 +26,9 @@ func TestRollingUpgrade(t *testing.T) {
 		rollingUpgrade(t, restartNode)
 	})
 	t.Run("live", func(t *testing.T) {
+		if os.Getenv("COROSYNC_LONG_TESTS") == "" {
+			t.Skip("skip: COROSYNC_LONG_TESTS is not set; tests/interop has a shorter live upgrade")
+		}
 		if mappings, _ := filepath.Glob("/proc/self/map_files/*"); len(mappings) > 0 {
 			if _, err := os.Stat(mappings[0]); err != nil {
 				t.Skipf("skip: the release needs CAP_CHECKPOINT_RESTORE to hand over coroipc clients: %v", err)
