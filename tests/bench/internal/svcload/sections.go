@@ -14,7 +14,9 @@ import (
 // forEachSection calls f with the name and the content of each section. The content is incompressible and depends on the name.
 func forEachSection(ctx context.Context, f func(ctx context.Context, c *ckpt.Checkpoint, name string, content []byte) error) error {
 	err := inParallel(func(client int) error {
+		connecting.Lock()
 		c, err := openCheckpoint(ctx, "state", ckpt.Attributes{Sections: *sections, SectionBytes: *size})
+		connecting.Unlock()
 		content := make([]byte, *size)
 		for i := client; i < *sections && err == nil; i += *clients {
 			var seed [32]byte

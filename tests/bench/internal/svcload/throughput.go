@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +15,9 @@ import (
 // warmUp precedes the measurement. It also lets the processes on the other nodes start.
 const warmUp = 500 * time.Millisecond
 
+// connecting lets one client connect at a time. The released daemon can refuse a burst of connections to a service.
+var connecting sync.Mutex
+
 // dialer connects a client for the life of the process, and returns its operation.
 type dialer func(ctx context.Context, key string) (operation func() error, err error)
 
@@ -22,6 +26,8 @@ type dialer func(ctx context.Context, key string) (operation func() error, err e
 func throughput(ctx context.Context, dial dialer) error {
 	operations := make([]func() error, *clients)
 	err := inParallel(func(i int) (err error) {
+		connecting.Lock()
+		defer connecting.Unlock()
 		if operations[i], err = dial(ctx, fmt.Sprint(*prefix, i)); err != nil {
 			return err
 		}
