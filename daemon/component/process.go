@@ -148,9 +148,9 @@ func (p *process) start(name string, door int, stateDir string) error {
 	}
 	f := os.NewFile(uintptr(fd), "listener")
 	defer f.Close()
-	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
+	pair, err := clientSockets()
 	if err != nil {
-		return os.NewSyscallError("socketpair", err)
+		return err
 	}
 	p.clients = pair[0]
 	theirs := os.NewFile(uintptr(pair[1]), "clients")
