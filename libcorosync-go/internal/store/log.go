@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"sync"
@@ -25,7 +26,8 @@ const (
 	// minCompaction is the size below which a log is not worth a new image.
 	minCompaction = 32 << 20
 	// reserve is the space that a state leaves for the voting records and the daemon's own files.
-	reserve = 4 << 20
+	reserve       = 4 << 20
+	spaceInterval = 100 * time.Millisecond
 )
 
 // Log is a durable state. It implements replica.Log. All that is queued while one commit runs goes into the next one.
@@ -44,9 +46,13 @@ type Log struct {
 	// The rest belongs to Run.
 	db      *bolt.DB
 	head    head
-	pending *imageWriter
-	size    int64 // of the used part of the file
-	trimmed int64 // bytes that had been written at the last trim
+	journal journal
+	// journaled has the batches that are only in the journal.
+	journaled [][]byte
+	pending   *imageWriter
+	size      int64     // of the used part of the file
+	checked   time.Time // when there was room
+	trimmed   int64     // bytes that had been written at the last trim
 }
 
 // operation is a batch of records, or an image.
@@ -132,6 +138,7 @@ func (l *Log) Busy() time.Duration {
 // Append and Reset that are on disk.
 func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
 	defer func() { _ = l.db.Close() }() // each commit was synchronous
+	defer l.journal.close()
 	for ctx.Err() == nil {
 		if l.pending == nil {
 			select {
@@ -169,7 +176,64 @@ func (l *Log) write(queue []operation, recency [2]uint64) error {
 		}
 		queue = queue[next+1:]
 	}
-	return l.commit(queue, recency)
+	if len(queue) == 0 && recency == l.head.Recency && l.pending == nil {
+		return nil
+	}
+	if len(queue) > 1 || l.pending != nil {
+		return l.commit(queue, recency)
+	}
+	f := frame{recency: recency}
+	if len(queue) == 1 {
+		f.batch = queue[0].batch
+	}
+	if !l.journal.fits(f.batch) {
+		return l.commit(queue, recency)
+	}
+	if err := l.begin(); err != nil {
+		return err
+	}
+	defer l.setBusy(time.Time{})
+	l.remember(f)
+	return l.journal.write(l.path, f)
+}
+
+// remember keeps a frame for the next transaction.
+func (l *Log) remember(f frame) {
+	l.head.Recency = f.recency
+	if n := len(l.journaled); n == 0 || len(l.journaled[n-1]) >= maxBatch {
+		l.journaled = append(l.journaled, nil)
+	}
+	last := &l.journaled[len(l.journaled)-1]
+	*last = append(*last, f.batch...)
+}
+
+// begin marks the start of a commit, if there is room for one.
+func (l *Log) begin() error {
+	now := time.Now()
+	if now.Sub(l.checked) > spaceInterval {
+		var fs unix.Statfs_t
+		if unix.Statfs(l.path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
+			return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
+		}
+		l.checked = now
+	}
+	l.setBusy(now)
+	return nil
+}
+
+// prepareJournal opens the journal. A new one counts from the next transaction on.
+func (l *Log) prepareJournal() error {
+	if l.journal.file != nil {
+		return nil
+	}
+	if l.head.Salt == 0 {
+		l.head.Salt = rand.Uint32() | 1
+		if err := createJournal(l.path); err != nil {
+			return err
+		}
+	}
+	l.journal.salt = l.head.Salt
+	return l.journal.open(l.path, true)
 }
 
 // beginImage begins a generation. It completes the image if the records that follow depend on it.
@@ -192,23 +256,29 @@ func (l *Log) finishImage() (err error) {
 	return err
 }
 
-// commit writes batches, and a part of a pending image, in one transaction.
-func (l *Log) commit(batches []operation, recency [2]uint64) error {
+// commit writes the journal's batches, the queued ones, and a part of a pending image, in one transaction.
+func (l *Log) commit(queue []operation, recency [2]uint64) error {
+	batches := l.journaled
+	for _, o := range queue {
+		batches = append(batches, o.batch)
+	}
 	if len(batches) == 0 && l.pending == nil && recency == l.head.Recency {
 		return nil
 	}
-	l.setBusy(time.Now())
-	defer l.setBusy(time.Time{})
-	var fs unix.Statfs_t
-	if unix.Statfs(l.path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
-		return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
+	l.checked = time.Time{} // a transaction may take much space
+	if err := l.begin(); err != nil {
+		return err
 	}
-	l.head.Recency = recency
+	defer l.setBusy(time.Time{})
+	if err := l.prepareJournal(); err != nil {
+		return err
+	}
+	l.head.Recency, l.head.Frames, l.journaled, l.journal.offset = recency, l.journal.sequence, nil, 0
 	err := l.db.Update(func(tx *bolt.Tx) error {
 		l.size = tx.Size()
 		last := len(l.head.Batches) - 1
-		for _, o := range batches {
-			if err := put(tx, logBucket(l.head.Image+uint64(last)), key(l.head.Batches[last]), o.batch); err != nil {
+		for _, batch := range batches {
+			if err := put(tx, logBucket(l.head.Image+uint64(last)), key(l.head.Batches[last]), batch); err != nil {
 				return err
 			}
 			l.head.Batches[last]++

@@ -27,6 +27,9 @@ type head struct {
 	Chunks uint64 `json:"chunks"`
 	// Batches has the number of batches of each generation, from that of the image on.
 	Batches []uint64 `json:"batches"`
+	// Salt is that of the journal, or 0 without one. Frames is the number of the last frame that the batches include.
+	Salt   uint32 `json:"salt"`
+	Frames uint64 `json:"frames"`
 }
 
 func imageBucket(generation uint64) []byte { return fmt.Appendf(nil, "image-%d", generation) }
@@ -64,6 +67,7 @@ func (d *Dir) OpenLog(target Target) (*Log, error) {
 		if other != l {
 			if err == nil {
 				err = os.Remove(other.path)
+				_ = os.Remove(journalPath(other.path)) // it may have none, and is void without the database
 			}
 			_ = other.db.Close()
 		}
@@ -85,6 +89,9 @@ func (d *Dir) openSlot(path string) (*Log, error) {
 				if err := getHead(tx, &l.head); err != nil {
 					return err
 				}
+				if err := l.readJournal(); err != nil {
+					return err
+				}
 				return l.read(tx, verifier{})
 			})
 		})
@@ -98,6 +105,18 @@ func (d *Dir) openSlot(path string) (*Log, error) {
 		}
 	}
 	return l, err
+}
+
+func (l *Log) readJournal() error {
+	if l.head.Salt == 0 {
+		return nil
+	}
+	l.journal.salt, l.journal.sequence = l.head.Salt, l.head.Frames
+	frames, err := l.journal.read(l.path)
+	for _, f := range frames {
+		l.remember(f)
+	}
+	return err
 }
 
 type verifier struct{}
@@ -133,6 +152,11 @@ func (l *Log) read(tx *bolt.Tx, target Target) error {
 			}
 			l.logBytes += len(batch)
 			release(batch)
+		}
+	}
+	for _, batch := range l.journaled {
+		if err := replay(batch, target); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -144,6 +144,7 @@ func TestDamage(t *testing.T) {
 		}
 		g := newFixture(t)
 		check(t, os.WriteFile(filepath.Join(g.path, slots[0]), damaged, 0o600))
+		check(t, os.Link(journalPath(l.path), journalPath(filepath.Join(g.path, slots[0]))))
 		l, got := g.open()
 		check(t, l.db.Close())
 		if got != want && (got != "" || len(g.warnings) != 1 || !strings.Contains(g.warnings[0], "state-a.db: the file is damaged")) {
@@ -153,6 +154,59 @@ func TestDamage(t *testing.T) {
 	}
 	if noticed == 0 {
 		t.Error("no damage has hit the data")
+	}
+}
+
+// commit stores records one at a time, in one run of the log.
+func (f *fixture) commit(l *Log, records ...string) {
+	f.t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	l.signal()
+	check(f.t, l.Run(ctx, func(uint64) {
+		if len(records) == 0 {
+			cancel()
+			return
+		}
+		l.Append([]byte(records[0]))
+		records = records[1:]
+	}))
+}
+
+func TestJournal(t *testing.T) {
+	for _, direct := range []bool{true, false} {
+		f := newFixture(t)
+		l, _ := f.open()
+		if check(t, l.prepareJournal()); !direct {
+			check(t, errors.Join(l.journal.file.Close(), l.journal.open(l.path, false)))
+		}
+		check(t, l.commit(nil, [2]uint64{1}))
+		var records []string
+		for i := range 50 { // more than it holds
+			records = append(records, fmt.Sprintf("%60000d", i))
+		}
+		f.commit(l, records...)
+		l, got := f.open()
+		if check(t, l.db.Close()); got != strings.Join(records, "") || len(l.journaled) == 0 || len(f.warnings) > 0 {
+			t.Errorf("direct %v: recovered %d bytes, %d batches from the journal, %q", direct, len(got), len(l.journaled), f.warnings)
+		}
+	}
+}
+
+// A torn last frame is a commit that never completed. Any other missing frame is damage.
+func TestJournalDamage(t *testing.T) {
+	for frame, want := range []string{"", "", "abc"} {
+		f := newFixture(t)
+		l, _ := f.open()
+		f.commit(l, "a", "b", "c", "d") // the first one goes to the database
+		data, err := os.ReadFile(journalPath(l.path))
+		check(t, err)
+		data[frame*blockSize+frameHeader]++
+		check(t, os.WriteFile(journalPath(l.path), data, 0o600))
+		l, got := f.open()
+		if check(t, l.db.Close()); got != want || (len(f.warnings) == 1) != (want == "") {
+			t.Errorf("frame %d: recovered %q, warnings %q", frame, got, f.warnings)
+		}
 	}
 }
 
@@ -224,10 +278,9 @@ func TestVersion1(t *testing.T) {
 		l, _ := f.open()
 		l.Reset(strings.NewReader("image"))
 		l.Append([]byte(" one"))
-		l.Append([]byte(" two"))
-		f.run(l, 0)
+		f.commit(l, " two")
 	}
-	for _, name := range []string{"record.db", slots[0]} {
+	for _, name := range []string{"record.db", slots[0], journalPath(slots[0])} {
 		path, fixed := filepath.Join(f.path, name), "testdata/v1/"+name+".gz"
 		if _, err := os.Stat(fixed); *record && err != nil {
 			data, err := os.ReadFile(path)

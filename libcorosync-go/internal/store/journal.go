@@ -1,0 +1,125 @@
+package store
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/sys/unix"
+)
+
+// A transaction of bbolt takes two disk flushes and several writes. Small commits therefore go to a journal, with one
+// write each, and are moved into the database when it is full. Each frame begins in a block of its own, so a torn write
+// cannot damage an earlier one. It is a checksum, a length, a sequence number, the recency, and a batch.
+const (
+	journalSize = 2 << 20
+	blockSize   = 4096
+	frameHeader = 4 + 4 + 3*8
+	// maxFrame is the size above which a commit goes to the database directly.
+	maxFrame = maxBatch
+)
+
+type journal struct {
+	file   *os.File
+	buffer []byte // aligned for direct I/O
+	offset int
+	// salt ties the frames to one database, and sequence is the number of the last frame.
+	salt     uint32
+	sequence uint64
+}
+
+// frame is a commit in the journal.
+type frame struct {
+	recency [2]uint64
+	batch   []byte
+}
+
+func journalPath(database string) string { return strings.TrimSuffix(database, ".db") + ".journal" }
+
+func blocks(size int) int { return (size + blockSize - 1) &^ (blockSize - 1) }
+
+// createJournal writes the whole file, so that later writes change no metadata of the file system.
+func createJournal(database string) error {
+	f, err := os.OpenFile(journalPath(database), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(make([]byte, journalSize))
+	return errors.Join(err, f.Sync(), f.Close(), syncDir(filepath.Dir(database)))
+}
+
+// open prepares for writing, with direct I/O if that is wanted and the file system has it.
+func (j *journal) open(database string, direct bool) (err error) {
+	const flags = os.O_WRONLY | unix.O_DSYNC
+	if direct {
+		j.file, err = os.OpenFile(journalPath(database), flags|unix.O_DIRECT, 0)
+	}
+	if !direct || errors.Is(err, unix.EINVAL) {
+		j.file, err = os.OpenFile(journalPath(database), flags, 0)
+	}
+	if err == nil && j.buffer == nil {
+		j.buffer, err = unix.Mmap(-1, 0, maxFrame, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	}
+	return err
+}
+
+func (j *journal) close() {
+	if j.file != nil {
+		_ = j.file.Close() // each write was synchronous
+	}
+	if j.buffer != nil {
+		_ = unix.Munmap(j.buffer)
+	}
+}
+
+func (j *journal) fits(batch []byte) bool {
+	size := blocks(frameHeader + len(batch))
+	return j.file != nil && size <= maxFrame && j.offset+size <= journalSize
+}
+
+// write returns when a frame is on disk.
+func (j *journal) write(database string, f frame) error {
+	b := binary.LittleEndian.AppendUint32(j.buffer[:4], uint32(len(f.batch)))
+	for _, n := range []uint64{j.sequence + 1, f.recency[0], f.recency[1]} {
+		b = binary.LittleEndian.AppendUint64(b, n)
+	}
+	b = append(b, f.batch...)
+	binary.LittleEndian.PutUint32(b, crc32.Update(j.salt, castagnoli, b[4:]))
+	clear(b[len(b):blocks(len(b))])
+	b = b[:blocks(len(b))]
+	_, err := j.file.WriteAt(b, int64(j.offset))
+	if errors.Is(err, unix.EINVAL) { // direct I/O needs larger blocks here
+		if err = errors.Join(j.file.Close(), j.open(database, false)); err == nil {
+			_, err = j.file.WriteAt(b, int64(j.offset))
+		}
+	}
+	j.offset, j.sequence = j.offset+len(b), j.sequence+1
+	return err
+}
+
+// read returns the frames that follow the sequence number, and advances to their end.
+func (j *journal) read(database string) (frames []frame, err error) {
+	data, err := os.ReadFile(journalPath(database))
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) != journalSize {
+		return nil, fmt.Errorf("%w: its journal is missing or truncated", errDamaged)
+	}
+	for at := 0; at < len(data); at += blockSize {
+		b := data[at:]
+		size, sequence := uint64(binary.LittleEndian.Uint32(b[4:]))+frameHeader, binary.LittleEndian.Uint64(b[8:])
+		if sequence <= j.sequence || size > min(maxFrame, uint64(len(b))) ||
+			binary.LittleEndian.Uint32(b) != crc32.Update(j.salt, castagnoli, b[4:size]) {
+			continue
+		}
+		if at != j.offset || sequence != j.sequence+1 {
+			return nil, fmt.Errorf("%w: frame %d of its journal is missing", errDamaged, j.sequence+1)
+		}
+		frames = append(frames, frame{[2]uint64{binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])}, b[frameHeader:size:size]})
+		j.offset, j.sequence = at+blocks(int(size)), sequence
+	}
+	return frames, err
+}
