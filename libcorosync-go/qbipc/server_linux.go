@@ -299,17 +299,15 @@ func (c *ServerConn) consume() (err error) {
 func (c *ServerConn) receiveBytes(idle bool) error {
 	var b [512]byte
 	if c.debt == 0 && idle {
-		n, errno := c.guard.Recv(c.fd, b[:1])
-		switch {
-		case errno == unix.EAGAIN || errno == unix.EINTR:
+		if _, _, err := unix.Recvfrom(c.fd, b[:1], unix.MSG_PEEK|unix.MSG_DONTWAIT); err == unix.EAGAIN || err == unix.EINTR {
 			return nil
-		case errno != 0 || n == 0:
-			return unix.ENOTCONN
 		}
-		if c.pendingRequests() > 0 {
-			c.debt-- // its request came between the two looks
+		// A request may have come since the ring was seen empty. Its byte must stay, or nobody would look again.
+		if _, err := c.peek(); err != ring.ErrEmpty {
+			return nil
 		}
-		return nil
+		c.debt = 1
+		defer func() { c.debt = 0 }()
 	}
 	for c.debt > 0 {
 		n, errno := c.guard.Recv(c.fd, b[:min(c.debt, len(b))])
