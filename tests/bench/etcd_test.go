@@ -18,9 +18,9 @@ func TestEtcd(t *testing.T) {
 	netns.Need(t, "etcd")
 	requireDisk(t)
 	load := netns.BuildGo(t, svcloadPackage)
-	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService)
+	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService, kvService)
 	etcd := startEtcd(t)
-	tab := table{heads: [2]string{"etcd", "ckpt"}}
+	tab := table{heads: [2]string{"etcd", "ours"}}
 	for _, row := range []struct {
 		clients int
 		target  float64
@@ -32,14 +32,21 @@ func TestEtcd(t *testing.T) {
 		leader := []*netns.Node{etcdLeader(etcd, load)}
 		forEtcd := []placement{etcdPlacement("etcd, on the leader", leader, load, false)}
 		forOurs := []placement{onNodes("ckpt, on one node", ours.Nodes[:1], load, "ckpt")}
+		forKV := []placement{onNodes("kv, on one node", ours.Nodes[:1], load, "kv")}
 		if row.clients > 1 {
+			forKV = append(forKV,
+				onNodes("kv, on one node, shared connection", ours.Nodes[:1], load, "-shared", "kv"),
+				onNodes("kv, on all nodes", ours.Nodes, load, "kv"),
+				onNodes("kv, on all nodes, shared connections", ours.Nodes, load, "-shared", "kv"))
 			forEtcd = append(forEtcd,
 				etcdPlacement("etcd, on the leader, shared connection", leader, load, true),
 				etcdPlacement("etcd, on all nodes", etcd.Nodes, load, false),
 				etcdPlacement("etcd, on all nodes, shared connections", etcd.Nodes, load, true))
 			forOurs = append(forOurs, onNodes("ckpt, on all nodes", ours.Nodes, load, "ckpt"))
 		}
-		tab.compareRates(t, s, name, row.clients, fastest(t, s, row.clients, forEtcd), fastest(t, s, row.clients, forOurs), row.target)
+		reference := fastest(t, s, row.clients, forEtcd)
+		tab.compareRates(t, s, name+", kv", row.clients, reference, fastest(t, s, row.clients, forKV), row.target)
+		tab.compareRates(t, s, name+", ckpt", row.clients, reference, fastest(t, s, row.clients, forOurs), row.target)
 	}
 	tab.report(t, s)
 }

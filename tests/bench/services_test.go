@@ -25,6 +25,7 @@ const (
 	svcloadPackage = "tests/bench/internal/svcload"
 
 	checkpointService = "openais_ckpt"
+	kvService         = "kv"
 	// diskDir holds the nodes' state directories. Unlike /tmp, it is normally on a disk.
 	diskDir = "/var/tmp"
 	// loadTimeout detects hangs of svcload.
@@ -45,6 +46,9 @@ func newServiceCluster(t *testing.T, build func(testing.TB, string) string, dura
 	opt := netns.Options{Nodes: 3, TokenMS: -1, Dir: diskDir, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}}
 	for _, name := range services {
 		opt.Tail += "service {\nname: " + name + "\n"
+		if name == kvService {
+			opt.Tail += "program: " + build(t, "libcorosync-go/component/example/kv") + "\n"
+		}
 		if durable {
 			opt.Tail += "durable: yes\n"
 		}

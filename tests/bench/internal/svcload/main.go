@@ -16,7 +16,7 @@ var (
 	prefix   = flag.String("prefix", "k", "prefix of the clients' keys")
 	sections = flag.Int("sections", 100, "number of sections to fill or verify")
 	endpoint = flag.String("endpoint", "", "URL of the etcd member")
-	shared   = flag.Bool("shared", false, "all etcd clients share one connection")
+	shared   = flag.Bool("shared", false, "all etcd or kv clients share one connection")
 )
 
 func main() {
@@ -31,6 +31,8 @@ func run(ctx context.Context, mode string) error {
 	switch mode {
 	case "ckpt":
 		return throughput(ctx, checkpointWriter)
+	case "kv":
+		return throughput(ctx, kvWriter)
 	case "lock":
 		return throughput(ctx, locker)
 	case "etcd":
@@ -44,7 +46,7 @@ func run(ctx context.Context, mode string) error {
 	case "stalls":
 		return stalls(ctx)
 	}
-	return errors.New("usage: svcload [flags] ckpt | lock | etcd | leader | fill | verify | stalls")
+	return errors.New("usage: svcload [flags] ckpt | kv | lock | etcd | leader | fill | verify | stalls")
 }
 
 // inParallel calls f once for each client, and returns the first error.

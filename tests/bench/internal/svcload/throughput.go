@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ckpt"
+	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/lck"
 )
 
@@ -78,6 +79,27 @@ func checkpointWriter(ctx context.Context, key string) (func() error, error) {
 	return func() error {
 		value[0]++
 		return c.Write(ctx, key, value)
+	}, err
+}
+
+func dialKV() (*component.Conn, error) {
+	return component.Dial(context.Background(), "kv", component.Options{})
+}
+
+var sharedKV = sync.OnceValues(dialKV)
+
+// kvWriter sets a key of the example component.
+func kvWriter(ctx context.Context, key string) (func() error, error) {
+	dial := dialKV
+	if *shared {
+		dial = sharedKV
+	}
+	c, err := dial()
+	count := 0
+	return func() error {
+		count++
+		_, err := c.Change(ctx, fmt.Appendf(nil, `["set",%q,"%0*d"]`, key, *size, count))
+		return err
 	}, err
 }
 
