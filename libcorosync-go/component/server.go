@@ -103,6 +103,7 @@ type Server struct {
 	progress           sync.Cond // of the machine
 	waiting            bool      // when Changed was called last
 	retiring, stopped  bool
+	durable            bool
 	suspected, problem string // see reportHealth
 	diverged           string // file with the last history that was set aside
 	storage            *storage
@@ -148,6 +149,11 @@ func (s *Server) run(ctx context.Context) error {
 	s.out, s.notices, s.progress.L = outbox.New(), notify.NewQueue(s.Name), &s.mu
 	defer s.notices.Close()
 
+	config, err := s.connectSettings(ctx)
+	if err != nil {
+		return fmt.Errorf("component %s: %w", s.Name, err)
+	}
+	defer config.keys.Close()
 	group, votes, err := s.connect(ctx)
 	if err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
@@ -159,11 +165,6 @@ func (s *Server) run(ctx context.Context) error {
 		return err
 	}
 	s.self = replica.Member{Node: node, Process: s.process}
-	config, err := dialSettings(ctx)
-	if err != nil {
-		return fmt.Errorf("component %s: %w", s.Name, err)
-	}
-	defer config.keys.Close()
 	if err := s.open(ctx, config); err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}
@@ -222,10 +223,14 @@ func (s *Server) run(ctx context.Context) error {
 func (s *Server) connect(ctx context.Context) (group *cpg.Client, votes *quorum.Client, err error) {
 	ctx, cancel := context.WithTimeout(ctx, startPatience)
 	defer cancel()
+	safe := s.safe
+	if s.durable { // the members confirm each change, and the daemon would delay messages until they are safe
+		safe = nil
+	}
 	err = call.WhileStarting(ctx, func() error {
 		group, err = cpg.Dial(ctx, cpg.Options{PID: s.process, Flags: cpg.DeliverInitialTotemConf, Callbacks: cpg.Callbacks{
 			Deliver: func(_ []byte, node, pid uint32, msg []byte) { s.deliver(group.Place(), node, pid, msg) },
-			Safe:    s.safe, Confchg: s.membership, TotemConfchg: s.formed,
+			Safe:    safe, Confchg: s.membership, TotemConfchg: s.formed,
 		}})
 		if err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 )
 
 const (
@@ -47,6 +48,25 @@ func dialSettings(ctx context.Context) (*settings, error) {
 	return c, nil
 }
 
+// connectSettings waits for the daemon, and finds out whether the service is durable.
+func (s *Server) connectSettings(ctx context.Context) (c *settings, err error) {
+	ctx, cancel := context.WithTimeout(ctx, startPatience)
+	defer cancel()
+	err = call.WhileStarting(ctx, func() error {
+		c, err = dialSettings(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	value, err := c.text(ctx, "service."+s.Name+".durable")
+	if err != nil {
+		return nil, errors.Join(err, c.keys.Close())
+	}
+	s.durable = (s.Durable || value == "yes") && !s.Ephemeral && !s.Leases
+	return c, nil
+}
+
 // text returns the value of a key, or "" if there is no such key.
 func (c *settings) text(ctx context.Context, key string) (string, error) {
 	value, err := cmap.Get[string](ctx, c.keys, key)
@@ -56,16 +76,12 @@ func (c *settings) text(ctx context.Context, key string) (string, error) {
 	return value, err
 }
 
-// storage returns the directory of a service on a node, and whether the configuration makes it durable.
-func (c *settings) storage(ctx context.Context, base, name string, node uint32) (dir string, durable bool, err error) {
+// stateDir returns the directory of a service on a node.
+func (c *settings) stateDir(ctx context.Context, base, name string, node uint32) (string, error) {
 	configured, err := c.text(ctx, "system.state_dir")
-	if err != nil {
-		return "", false, err
-	}
 	fromEnvironment, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":")
 	base = cmp.Or(base, fromEnvironment, configured, defaultStateDir)
-	value, err := c.text(ctx, "service."+name+".durable")
-	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node)), value == "yes", err
+	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node)), err
 }
 
 // nodes returns the IDs in the nodelist, or nil if they are not all known.

@@ -24,12 +24,11 @@ type storage struct {
 
 // open creates the machine, and recovers a durable state. It runs before the member joins.
 func (s *Server) open(ctx context.Context, c *settings) error {
-	dir, durable, err := c.storage(ctx, s.StateDir, s.Name, s.self.Node)
+	dir, err := c.stateDir(ctx, s.StateDir, s.Name, s.self.Node)
 	if err != nil {
 		return err
 	}
-	ephemeral := s.Ephemeral || s.Leases
-	durable = !ephemeral && (durable || s.Durable)
+	ephemeral, durable := s.Ephemeral || s.Leases, s.durable
 	s.storage = &storage{server: s}
 	if !ephemeral || s.Leases {
 		s.storage.dir, err = store.Open(dir, s.notices.Warningf)

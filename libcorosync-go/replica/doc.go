@@ -24,7 +24,7 @@
 // # When a change is applied
 //
 // A node can be cut off with messages that nobody else has. So a change waits until all nodes have its message
-// ([Machine.Safe]), and until every member with a [Log] has confirmed that it is on disk.
+// ([Machine.Safe]). If a member has a [Log], it waits until every holder has confirmed it, after writing it to disk.
 //
 // While a node is the only one in its ring, and has one member, nobody else has a say in the order. So it makes changes without a
 // message ([Machine.Alone]).

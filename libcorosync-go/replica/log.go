@@ -112,9 +112,12 @@ func (m *Machine) Stored(n uint64) {
 	m.confirm()
 }
 
-// confirm tells the others which events are on this member's disk.
+// confirm tells the others which events this member has, if the session needs that.
 func (m *Machine) confirm() {
-	if m.options.Log == nil || !m.active || m.needs || m.stored < m.barrier || m.told > m.storedIndex {
+	if m.options.Log == nil {
+		m.storedIndex = m.count
+	}
+	if m.confirmed == nil || m.needs || m.stored < m.barrier || m.told > m.storedIndex {
 		return
 	}
 	m.told = m.storedIndex + 1

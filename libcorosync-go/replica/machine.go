@@ -363,6 +363,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 			return err
 		}
 	}
+	m.confirm()
 	m.proceed()
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 type Options struct {
 	// Env is required.
 	Env Env
-	// Log, optional, makes the state durable.
+	// Log, optional, makes the state durable. All holders then confirm each change, so the member needs no [Machine.Safe].
 	Log Log
 	// Ephemeral is for a state that dies with its clients. It never waits for a node.
 	Ephemeral bool

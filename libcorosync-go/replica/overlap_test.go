@@ -17,6 +17,7 @@ type write struct {
 	line string
 	// holders are the processes that had received it, with the number of states that each had loaded by then.
 	holders map[*history]int
+	onDisk  bool
 }
 
 // audit checks that every primary has every acknowledged change. The only excuse is a crash that destroys the last copy.
@@ -58,6 +59,7 @@ func (a *audit) acknowledged(n *replicatest.Node, c replica.Client, number uint6
 		return
 	}
 	w := write{line: fmt.Sprintf("%v: %s", c, change), holders: make(map[*history]int)}
+	w.onDisk = a.Durable && (a.Volatile == nil || !a.Volatile(n))
 	for holder := range a.Copies(n) {
 		w.holders[stateOf(holder)] = stateOf(holder).loads
 	}
@@ -101,14 +103,12 @@ func le(n uint64) []byte { return []byte{byte(n), byte(n >> 8), byte(n >> 16), 0
 
 // died forgets the writes whose last copy was in the process that has crashed.
 func (a *audit) died(n *replicatest.Node) {
-	if a.fresh(n); a.Durable {
-		return
-	}
+	a.fresh(n)
 	state := stateOf(n)
 	a.writes = slices.DeleteFunc(a.writes, func(w write) bool {
 		_, held := w.holders[state]
 		had := held || slices.Contains(state.done, w.line) || state.loads > 0
-		return had && !slices.ContainsFunc(a.Nodes, func(o *replicatest.Node) bool { return a.has(o, w) })
+		return had && !w.onDisk && !slices.ContainsFunc(a.Nodes, func(o *replicatest.Node) bool { return a.has(o, w) })
 	})
 }
 
@@ -137,6 +137,8 @@ func overlapping(a *audit, seed int64) {
 		a.TwoNode, nodes = true, 2
 	case 2, 3:
 		a.Leader = true
+	case 5:
+		a.Volatile = func(n *replicatest.Node) bool { return n.ID%2 == 0 }
 	}
 	if voters := a.R.Intn(nodes); seed%3 == 0 && !a.TwoNode {
 		only := a.R.Perm(nodes)[:voters]
@@ -145,7 +147,7 @@ func overlapping(a *audit, seed int64) {
 	a.Start(nodes)
 	a.Run(1500, 5, a.act, func() { a.Rest() })
 	a.finish()
-	if n := a.Nodes[a.R.Intn(nodes)]; a.Durable && n.Machine != nil && len(n.Machine.Members()) > 1 {
+	if n := a.Nodes[a.R.Intn(nodes)]; a.Durable && a.Volatile == nil && n.Machine != nil && len(n.Machine.Members()) > 1 {
 		a.Damage(n)
 		a.Run(200, 5, a.act, func() { a.Rest() })
 		a.finish()

@@ -52,9 +52,11 @@ type session struct {
 	accepts    map[Member]bool
 	active     bool // established
 
-	receivers []Member          // that lack the state yet
-	confirmed map[Member]uint64 // for each durable holder, one more than the index up to which it has the events on disk
-	outgoing  io.Reader         // the rest of the image, on the source
+	receivers []Member // that lack the state yet
+	// confirmed has one more than the index up to which each holder has the events, on disk if it is durable. It is nil
+	// unless a member is durable.
+	confirmed map[Member]uint64
+	outgoing  io.Reader // the rest of the image, on the source
 	incoming  []io.Reader
 	beat      Heartbeat // own, delivered but not safe yet
 	beatPlace uint64
@@ -252,14 +254,16 @@ func (m *Machine) establish(place uint64) {
 	m.active, m.established, m.quorate, m.winner = true, m.ring, true, p.winner
 	p.outcome.UnknownLeases = p.outcome.UnknownLeases && m.options.Leases != nil
 	m.unknownLeases = p.outcome.UnknownLeases
-	m.confirmed = make(map[Member]uint64)
+	if slices.ContainsFunc(m.members, func(o Member) bool { return m.reports[o].is(flagDurable) }) {
+		m.confirmed = make(map[Member]uint64)
+	}
 	for _, member := range slices.Backward(m.members) {
 		r := m.reports[member]
 		if r.stamp != p.winner.stamp {
 			m.receivers = append(m.receivers, member)
 			continue
 		}
-		if m.source = member; r.is(flagDurable) {
+		if m.source = member; m.confirmed != nil {
 			m.confirmed[member] = 0
 		}
 	}

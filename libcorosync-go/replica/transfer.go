@@ -151,8 +151,8 @@ func (m *Machine) receive() error {
 	s := m.plan.session
 	m.phase, m.needs, m.recovered = Running, false, false
 	m.epoch, m.loggedSession = m.ring, s.ID
-	if m.options.Log != nil {
-		// The disk may lack changes of this session that the others acknowledge before they count this member.
+	if m.confirmed != nil {
+		// This member may lack changes of this session that the others acknowledge before they count this member.
 		m.resetLog(mark{holds: s.Number - 1, ring: s.Ring})
 		return m.failure
 	}
@@ -161,13 +161,12 @@ func (m *Machine) receive() error {
 	return nil
 }
 
-// confirmedBy notes that a member has the state, and a durable one the events up to index on disk.
+// confirmedBy notes that a member has the state, and the events up to index.
 func (m *Machine) confirmedBy(from Member, index uint64) {
-	r := m.reports[from]
-	if r == nil {
+	if m.reports[from] == nil {
 		return
 	}
-	if r.is(flagDurable) {
+	if m.confirmed != nil {
 		m.confirmed[from] = index + 1
 	}
 	if i := slices.Index(m.receivers, from); i >= 0 {

@@ -3,6 +3,7 @@
 package netns
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -189,8 +190,12 @@ func testDiskFaults(t *testing.T) {
 	n.Start()
 	c.has("first", 3)
 	n.Exec("sh", "-c", "cat /dev/zero >"+dir+"/filler; true")
-	c.set("second", 1, 2)
-	n.WaitLog(`service kv: .*\.db: .*no space left on device`, 0, patience)
+	c.Eventually(patience, func() error { // the journal has room for some more
+		if c.set("second", 1, 2); !strings.Contains(n.ReadLog(), "MB are free: no space left on device") {
+			return errors.New("node 3 has not reported the full disk")
+		}
+		return nil
+	})
 	n.Exec("rm", dir+"/filler")
 	c.has("second", 3)
 }

@@ -31,6 +31,8 @@ type Cluster struct {
 	Overlap bool
 	// Durable and Ephemeral are as in replica.Options.
 	Durable, Ephemeral bool
+	// Volatile, optional, selects nodes that are not durable although Durable is set.
+	Volatile func(n *Node) bool
 	// Runs, optional, selects the nodes that have the service. The others only vote.
 	Runs func(n *Node) bool
 	// Protocol1, optional, says whether a process that starts is of release 06049e7.
@@ -254,7 +256,11 @@ func (c *Cluster) deliver(from, to []*Node) bool {
 			continue
 		}
 		n.place++
-		if err := n.Machine.Deliver(sender.self, n.place, bytes.Clone(msg)); err != nil {
+		place := n.place
+		if c.Durable && c.Protocol1 == nil && n.disk.durable {
+			place = 0
+		}
+		if err := n.Machine.Deliver(sender.self, place, bytes.Clone(msg)); err != nil {
 			c.Failf("%v: %v", n.self, err)
 		}
 		if n.Machine.Err() != nil {

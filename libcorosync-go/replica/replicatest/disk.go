@@ -12,6 +12,7 @@ import (
 // disk is what a node keeps across a crash. It implements replica.Env and replica.Log.
 type disk struct {
 	n       *Node
+	durable bool
 	record  replica.Record
 	image   []byte
 	records [][]byte
@@ -96,16 +97,16 @@ func (d *disk) recover(m *replica.Machine) (err error) {
 
 // newMachine returns the machine of a process that starts.
 func (c *Cluster) newMachine(n *Node) *replica.Machine {
-	n.disk.n, n.disk.pending, n.disk.written = n, nil, 0
+	n.disk.n, n.disk.pending, n.disk.written, n.disk.durable = n, nil, 0, false
 	if c.Protocol1 != nil && c.Protocol1(n) {
 		return replica.New(n.self, n.State, host{n})
 	}
 	options := replica.Options{Env: &n.disk, Ephemeral: c.Ephemeral}
-	if c.Durable {
+	if n.disk.durable = c.Durable && (c.Volatile == nil || !c.Volatile(n)); n.disk.durable {
 		options.Log = &n.disk
 	}
 	m := replica.NewWith(n.self, n.State, host{n}, options)
-	if c.Durable {
+	if n.disk.durable {
 		if err := n.disk.recover(m); err != nil {
 			c.Failf("%v: %v", n.self, err)
 		}
@@ -116,7 +117,7 @@ func (c *Cluster) newMachine(n *Node) *replica.Machine {
 // write lets the disk of a node make some progress.
 func (c *Cluster) write(n *Node) {
 	switch {
-	case n.Machine == nil || !c.Durable:
+	case n.Machine == nil || !n.disk.durable:
 	case c.R.Intn(50) == 0:
 		n.disk.compact()
 	default:
