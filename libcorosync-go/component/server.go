@@ -66,7 +66,7 @@ type Server struct {
 
 	// Durable keeps the state on disk, as "durable: yes" in the service's section of corosync.conf does.
 	Durable bool
-	// StateDir takes the place of $STATE_DIRECTORY, or else of the daemon's state directory.
+	// StateDir overrides $STATE_DIRECTORY, whose default is the daemon's state directory.
 	StateDir string
 	// Ephemeral is for a state that dies with its clients. Such a service never waits for a node, and is never durable.
 	Ephemeral bool

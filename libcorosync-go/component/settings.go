@@ -104,7 +104,7 @@ func (c *settings) nodes(ctx context.Context) (ids []uint32) {
 	return ids
 }
 
-// recoveryTime is how long the ring may stand still when a node fails.
+// recoveryTime is how long delivery may pause when a node fails.
 func (c *settings) recoveryTime(ctx context.Context) time.Duration {
 	const defaultToken, defaultConsensus = 3000, 3600
 	token, _ := cmap.Get[uint32](ctx, c.keys, keyTotem+"token")

@@ -133,7 +133,7 @@ func testEmptyMajority(t *testing.T) {
 		n.Stop()
 	}
 	c.Start()
-	c.set("anew", 1, 2, 3)
+	c.set("fresh", 1, 2, 3)
 }
 
 func testTwoNodeDivergence(t *testing.T) {
