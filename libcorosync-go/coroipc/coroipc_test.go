@@ -448,7 +448,7 @@ func TestRefused(t *testing.T) {
 	if _, err := DialAt(context.Background(), s.name+"-nobody", 8, 4096); !errors.Is(err, unix.ECONNREFUSED) {
 		t.Error(err)
 	}
-	if after := files(); len(after) > len(before) {
+	if after := leftFiles(before); len(after) > 0 {
 		t.Errorf("left: %v", after)
 	}
 }
@@ -458,7 +458,7 @@ func TestNothingOnDisk(t *testing.T) {
 	before := files()
 	s := newServer(t)
 	s.connect(ServiceCFG, 4096)
-	if after := files(); len(after) > len(before) {
+	if after := leftFiles(before); len(after) > 0 {
 		t.Errorf("left: %v", after)
 	}
 }

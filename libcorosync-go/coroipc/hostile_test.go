@@ -262,7 +262,7 @@ func TestClientDies(t *testing.T) {
 		s.c.Close()
 		s.c.Close()
 	})
-	if after := files(); len(after) > len(before) {
+	if after := leftFiles(before); len(after) > 0 {
 		t.Errorf("left: %v", after)
 	}
 }

@@ -105,11 +105,11 @@ func TestAbort(t *testing.T) {
 	if err := c.Step(); err != unix.EAGAIN || c.Wants() != unix.POLLIN {
 		t.Errorf("%v, wants %d", err, c.Wants())
 	}
-	if len(files()) == len(before) {
+	if len(newFiles(before)) == 0 {
 		t.Error("there is nothing to leave")
 	}
 	c.Abort()
-	if now := files(); len(now) != len(before) {
+	if now := leftFiles(before); len(now) > 0 {
 		t.Errorf("files: %v, before: %v", now, before)
 	}
 }
