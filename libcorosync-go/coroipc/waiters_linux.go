@@ -1,6 +1,7 @@
 package coroipc
 
 import (
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -11,8 +12,10 @@ import (
 )
 
 const (
-	// waitGroups bounds the threads that wait for posts. Up to so many connections have one each.
+	// waitGroups bounds the threads that wait for posts.
 	waitGroups = 16
+	// sharedMembers is the size up to which groups grow before there are more of them than CPUs.
+	sharedMembers = 32
 	// groupMembers is the number of semaphores that the kernel takes in one call, less one for changes.
 	groupMembers = waitvMax - 1
 	// MaxConns is how many connections can be waited for.
@@ -60,7 +63,7 @@ func (a *waiters) add(w *waiter) {
 			g = o
 		}
 	}
-	isNew := len(a.groups) < waitGroups
+	isNew := a.wantsGroup(g)
 	if isNew {
 		g = &waitGroup{all: a}
 		a.groups = append(a.groups, g)
@@ -73,6 +76,13 @@ func (a *waiters) add(w *waiter) {
 	} else {
 		g.change()
 	}
+}
+
+// wantsGroup decides between a new group and the smallest one. A thread that serves several busy clients is woken less often,
+// but each of its waits takes longer. Without futex_waitv it would have to poll.
+func (a *waiters) wantsGroup(smallest *waitGroup) bool {
+	n := len(a.groups)
+	return n < waitGroups && (n < runtime.NumCPU() || smallest.live >= sharedMembers || !hasWaitv())
 }
 
 // change makes the group look at its members. The caller holds all.mu.

@@ -1,6 +1,7 @@
 package coroipc
 
 import (
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,7 +12,7 @@ import (
 // TestWaiters: the posts of more clients than there are groups arrive, on kernels that can wait for several and others.
 func TestWaiters(t *testing.T) {
 	for name, old := range map[string]bool{"futex_waitv": false, "before 5.16": true} {
-		for _, clients := range []int{1, waitGroups, 3 * waitGroups} {
+		for _, clients := range []int{1, waitGroups, 5 * waitGroups} {
 			t.Run(name, func(t *testing.T) {
 				noWaitv.Store(old)
 				defer noWaitv.Store(false)
@@ -28,6 +29,13 @@ func TestWaiters(t *testing.T) {
 					w.users.Store(3) // nobody unmaps what is not mapped
 					list[i] = w
 					all.add(w)
+				}
+				most := min(clients, waitGroups)
+				if hasWaitv() {
+					most = min(most, max(runtime.NumCPU(), (clients+sharedMembers-1)/sharedMembers))
+				}
+				if all.count() != most {
+					t.Errorf("%d clients have %d threads, want %d", clients, all.count(), most)
 				}
 				for round := range int32(20) {
 					for i, w := range list {

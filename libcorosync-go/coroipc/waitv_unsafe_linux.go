@@ -48,6 +48,12 @@ type futexWaiter struct {
 // noWaitv remembers that the kernel does not have the call, or a filter of system calls does not know it.
 var noWaitv atomic.Bool
 
+// hasWaitv probes the call with an empty list, which a kernel that has it rejects as invalid.
+func hasWaitv() bool {
+	_, _, errno := unix.RawSyscall6(unix.SYS_FUTEX_WAITV, 0, 0, 0, 0, 0, 0)
+	return errno == unix.EINVAL && !noWaitv.Load()
+}
+
 func (v *waitv) reset(own *atomic.Uint32, value uint32) {
 	v.words[0] = futexWaiter{uint64(value), uint64(uintptr(unsafe.Pointer(own))), futex2Size32 | futex2Private, 0}
 	v.n = 1
