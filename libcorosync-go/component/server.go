@@ -277,8 +277,10 @@ func (s *Server) listen() (net.Listener, error) {
 func (s *Server) deliver(place uint64, node, pid uint32, msg []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// Messages of other kinds are not for this version.
-	_ = s.machine.Deliver(replica.Member{Node: node, Process: pid}, place, append([]byte(nil), msg...))
+	s.storage.group(func() {
+		// Messages of other kinds are not for this version.
+		_ = s.machine.Deliver(replica.Member{Node: node, Process: pid}, place, append([]byte(nil), msg...))
+	})
 	s.settle()
 }
 

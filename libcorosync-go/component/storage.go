@@ -80,6 +80,15 @@ func (s *Server) runLog(ctx context.Context) error {
 	})
 }
 
+// group lets the records that f appends share one commit.
+func (st *storage) group(f func()) {
+	if st.Log == nil {
+		f()
+		return
+	}
+	st.Group(f)
+}
+
 func (st *storage) ReadRecord() (replica.Record, error) {
 	if st.dir == nil {
 		return st.record, nil

@@ -127,6 +127,7 @@ type Machine struct {
 	standing
 	session
 	journal
+	sender
 }
 
 // New returns a member with an empty state that speaks only protocol 1. Under that protocol the last ring with quorum
@@ -283,12 +284,6 @@ func (m *Machine) Propose(client, number uint64, change []byte) {
 // Proceed makes the changes that were proposed without a message.
 func (m *Machine) Proceed() { m.proceed() }
 
-// send sends what has its place in the history.
-func (m *Machine) send(msg []byte) {
-	m.under++
-	m.host.Send(msg)
-}
-
 // Adopt says that a client goes on through this member. Host.Answer tells when all know it.
 func (m *Machine) Adopt(client uint64) { m.send(message(kindAdopt, client)) }
 
@@ -302,7 +297,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		return errMessage
 	}
 	k := kind(msg[0])
-	if from == m.self && (k == kindChange || k == kindGone || k == kindAdopt) {
+	if from == m.self && k.isEvent() {
 		m.under--
 	}
 	if m.phase == Outside {
@@ -350,20 +345,16 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 			m.goOn(place)
 		}
 	case kindChange, kindGone, kindAdopt:
-		e := entry{kind: k, by: from, client: Client{from.Node, r.u64()}, place: place}
-		if k == kindChange {
-			e.number, e.change = r.u64(), r.bytes()
-		}
-		if r.bad {
+		if !m.deliverEvent(k, from, place, &r) {
 			return errMessage
 		}
-		m.hold(e)
 	default:
 		if err := m.deliverSession(k, from, place, &r); err != nil {
 			return err
 		}
 	}
 	m.confirm()
+	m.flush()
 	m.proceed()
 	return nil
 }

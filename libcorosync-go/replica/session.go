@@ -44,6 +44,8 @@ type standing struct {
 
 // session is what a member knows of the present round and of the session that follows. Each round resets it.
 type session struct {
+	ownIndex uint64 // of this member's last event
+
 	owesReport bool
 	reports    map[Member]*report
 	plan       *plan
@@ -306,6 +308,8 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 		if index := in.u64(); !in.bad && current && m.active {
 			m.confirmedBy(from, index)
 		}
+	case kindBatch:
+		m.deliverBatch(from, place, current && m.active, in)
 	case kindRetry:
 		if current {
 			m.regroup()

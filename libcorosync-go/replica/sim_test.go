@@ -15,6 +15,7 @@ type history struct {
 	world *world
 	done  []string // CLIENT: WHAT
 	live  map[string]bool
+	last  map[string]uint64 // number of each client's last change
 	loads int
 }
 
@@ -24,11 +25,24 @@ func (h *history) add(c, what string) {
 	h.done = append(h.done, c+": "+what)
 	if what != gone {
 		h.live[c] = true
+		h.inOrder(c, what)
 	} else if !h.live[c] {
 		h.world.Failf("client %s goes twice, or has never been there", c)
 	} else {
 		delete(h.live, c)
 	}
+}
+
+// inOrder checks that the changes of a client are made once, and in its order.
+func (h *history) inOrder(c, change string) {
+	var client, number uint64
+	if _, err := fmt.Sscanf(change[:min(len(change), 40)], "%d.%d", &client, &number); err != nil || number <= h.last[c] {
+		h.world.Failf("client %s makes %.40q after its change %d", c, change, h.last[c])
+	}
+	if h.last == nil {
+		h.last = make(map[string]uint64)
+	}
+	h.last[c] = number
 }
 
 func (h *history) Change(by replica.Client, change []byte) []byte {
@@ -41,7 +55,7 @@ func (h *history) Gone(c replica.Client) { h.add(fmt.Sprint(c), gone) }
 func (h *history) Save() ([]byte, error) { return []byte(strings.Join(h.done, "\n")), nil }
 
 func (h *history) Load(b []byte) error {
-	h.done, h.live = nil, make(map[string]bool)
+	h.done, h.live, h.last = nil, make(map[string]bool), nil
 	h.loads++
 	for line := range strings.Lines(string(b)) {
 		c, what, _ := strings.Cut(strings.TrimSuffix(line, "\n"), ": ")

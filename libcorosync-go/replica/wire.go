@@ -26,7 +26,11 @@ const (
 	kindHeartbeat // time of sending, duration of the lease
 	kindExpire    // member, client
 	kindResume    // unknown leases have ended
+	kindBatch     // events, each with its length
 )
+
+// isEvent reports a kind of message that has a place in the history.
+func (k kind) isEvent() bool { return k == kindChange || k == kindGone || k == kindAdopt }
 
 // PartSize is how much of a saved state travels in one message.
 const PartSize = 128 << 10

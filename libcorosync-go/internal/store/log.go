@@ -38,6 +38,7 @@ type Log struct {
 	mu                   sync.Mutex // guards the next ones
 	queue                []operation
 	calls                uint64
+	grouping             bool
 	recency              [2]uint64
 	imageBytes, logBytes int
 	images               int       // that are queued or being written
@@ -91,7 +92,24 @@ func (l *Log) Append(record []byte) {
 	last.batch = append(binary.AppendUvarint(last.batch, uint64(len(record))), record...)
 	l.calls++
 	l.logBytes += len(record)
-	l.signal()
+	if !l.grouping {
+		l.signal()
+	}
+}
+
+// Group runs f, and starts no commit for the records that f appends until it has returned.
+func (l *Log) Group(f func()) {
+	l.setGrouping(true)
+	defer l.setGrouping(false)
+	f()
+}
+
+func (l *Log) setGrouping(on bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.grouping = on; !on && len(l.queue) > 0 {
+		l.signal()
+	}
 }
 
 // Reset implements replica.Log.

@@ -302,3 +302,26 @@ func TestVersion1(t *testing.T) {
 		t.Errorf("recovered %q", got)
 	}
 }
+
+func TestGroupStartsOneCommit(t *testing.T) {
+	f := newFixture(t)
+	l, _ := f.open()
+	select {
+	case <-l.wake:
+	default:
+	}
+	l.Group(func() {
+		l.Append([]byte("a"))
+		if l.Append([]byte("b")); len(l.wake) != 0 {
+			t.Error("a commit can start within the group")
+		}
+	})
+	if len(l.wake) != 1 {
+		t.Error("no commit starts after the group")
+	}
+	f.run(l, 1)
+	l, got := f.open()
+	if f.run(l, 1); got != "ab" {
+		t.Errorf("recovered %q", got)
+	}
+}
