@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net"
 	"sync"
+
+	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 )
 
 // Bounds of one client and of all.
@@ -175,7 +177,9 @@ func (c *session) finish(number uint64) {
 	if size, ok := c.pending[number]; ok {
 		delete(c.pending, number)
 		c.server.window.leave(size)
-		c.wake.Broadcast()
+		if c.closing || len(c.pending) == maxRequests-1 {
+			c.wake.Broadcast()
+		}
 	}
 }
 
@@ -190,12 +194,17 @@ func (c *session) answer(number uint64, answer []byte) {
 	c.finish(number)
 }
 
-// write queues a frame.
+// write sends or queues a frame. Responses to a client with many requests are queued, so that they share a system call.
 func (c *session) write(b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended {
 		return
+	}
+	if c.unread == 0 && len(c.pending) == 1 {
+		if b = b[sock.TryWrite(c.conn, b):]; len(b) == 0 {
+			return
+		}
 	}
 	c.out = append(c.out, b)
 	if c.unread += len(b); c.unread > maxUnread {

@@ -3,19 +3,13 @@ package plugin
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
-	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/openais"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 )
-
-// processors is how many threads may run. Two of them are always in the kernel, waiting for clients and for the daemon. The
-// runtime notices late that they wait, and others would have no place meanwhile.
-const processors = 8
 
 // ballast is memory that nobody touches, so it costs nothing. But the runtime looks for garbage when the heap has grown by gcPercent.
 // Without it that would be after some 40 events of 50 kB.
@@ -28,10 +22,6 @@ const gcPercent = 25
 
 // runNative runs a service of openais that this program has in itself.
 func runNative(ctx context.Context, set Settings, number int) error {
-	// Real-time threads must not outnumber the CPUs; see docs/scheduling.md.
-	if attr, err := unix.SchedGetAttr(0, 0); err == nil && attr.Priority == 0 {
-		runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), processors))
-	}
 	ballast = make([]byte, ballastBytes)
 	debug.SetGCPercent(gcPercent)
 	life, end := context.WithCancelCause(ctx)
