@@ -89,6 +89,9 @@ func (l *Log) Append(record []byte) {
 		l.queue = append(l.queue, operation{})
 	}
 	last := &l.queue[len(l.queue)-1]
+	if need := binary.MaxVarintLen64 + len(record); cap(last.batch)-len(last.batch) < need {
+		last.batch = slices.Grow(last.batch, need+2*len(last.batch)) // append grows large slices by a quarter only
+	}
 	last.batch = append(binary.AppendUvarint(last.batch, uint64(len(record))), record...)
 	l.calls++
 	l.logBytes += len(record)
@@ -219,7 +222,7 @@ func (l *Log) write(queue []operation, recency [2]uint64) error {
 func (l *Log) remember(f frame) {
 	l.head.Recency = f.recency
 	if n := len(l.journaled); n == 0 || len(l.journaled[n-1]) >= maxBatch {
-		l.journaled = append(l.journaled, nil)
+		l.journaled = append(l.journaled, make([]byte, 0, maxBatch+maxBatch/4))
 	}
 	last := &l.journaled[len(l.journaled)-1]
 	*last = append(*last, f.batch...)
