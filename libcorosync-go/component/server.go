@@ -130,7 +130,8 @@ const (
 )
 
 // Run serves until ctx ends, or until the daemon does. If another version of the service runs on this
-// node by then, the clients go on with that one. In a process that the daemon has started, it raises GOMAXPROCS to 8.
+// node by then, the clients go on with that one. In a process that the daemon has started, it raises GOMAXPROCS to 8,
+// and lets the heap grow by at least 16 MB between collections.
 func (s *Server) Run(ctx context.Context) error {
 	err := s.run(ctx)
 	notify.Error(err)
@@ -141,7 +142,7 @@ func (s *Server) run(ctx context.Context) error {
 	if s.Name == "" || s.Service == nil {
 		return errors.New("component: a server needs a name and a service")
 	}
-	raiseProcessors()
+	tuneRuntime()
 	s.sessions, s.locals, s.ready = make(map[uint64]*session), make(map[uint64]*Local), make(chan struct{})
 	if s.process == 0 {
 		s.process = uint32(os.Getpid())

@@ -11,18 +11,11 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 )
 
-// ballast is memory that nobody touches, so it costs nothing. But the runtime looks for garbage when the heap has grown by gcPercent.
-// Without it that would be after some 40 events of 50 kB.
-var ballast []byte
-
-const ballastBytes = 64 << 20
-
 // gcPercent keeps the heap of a large state well below twice its size. Collections are cheap, because most of it has no pointers.
 const gcPercent = 25
 
 // runNative runs a service of openais that this program has in itself.
 func runNative(ctx context.Context, set Settings, number int) error {
-	ballast = make([]byte, ballastBytes)
 	debug.SetGCPercent(gcPercent)
 	life, end := context.WithCancelCause(ctx)
 	defer end(nil)
