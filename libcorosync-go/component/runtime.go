@@ -16,7 +16,7 @@ const (
 	minGrowth = 16 << 20
 )
 
-// ballast is never touched, so it takes no memory. But it counts as live heap, which paces the collector.
+// ballast is never used, so it takes no memory. But it counts as live heap, which paces the collector.
 var ballast []byte
 
 // tuneRuntime applies the two minimums in a process that the daemon has started.
@@ -30,5 +30,8 @@ func tuneRuntime() {
 	}
 	percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
 	metrics.Read(percent)
-	ballast = make([]byte, minGrowth*100/max(percent[0].Value.Uint64(), 25))
+	const wholePages = 1 << 20
+	ballast = make([]byte, (minGrowth*100/max(percent[0].Value.Uint64(), 25))&^(wholePages-1))
+	// The runtime has written zeros to all of it if it reuses a part. A failure only costs memory.
+	_ = unix.Madvise(ballast, unix.MADV_DONTNEED)
 }

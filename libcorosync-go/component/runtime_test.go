@@ -1,11 +1,42 @@
 package component
 
 import (
+	"fmt"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
 )
+
+func residentBytes(t *testing.T) int {
+	var size, pages int
+	statm, err := os.ReadFile("/proc/self/statm")
+	if err == nil {
+		_, err = fmt.Sscan(string(statm), &size, &pages)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pages * os.Getpagesize()
+}
+
+func TestBallastInReusedMemoryIsNotResident(t *testing.T) {
+	if os.Getpagesize() > 8192 {
+		t.Skip("skip: Go's heap is not aligned to pages of this size")
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	defer debug.SetGCPercent(debug.SetGCPercent(25))
+	defer func() { ballast = nil }()
+	t.Setenv("COROSYNC_COMPONENT", "kv")
+	tuneRuntime()
+	ballast = nil
+	runtime.GC()
+	before := residentBytes(t)
+	if tuneRuntime(); residentBytes(t)-before > len(ballast)/2 {
+		t.Errorf("the resident memory has grown from %d to %d bytes", before, residentBytes(t))
+	}
+}
 
 func TestTuneRuntime(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
