@@ -1,4 +1,6 @@
 /* libSaMsg: the message queue service of the SA Forum. */
+#include <time.h>
+
 #include <openais/saMsg.h>
 
 #include "saf.h"
@@ -84,6 +86,7 @@ static SaAisErrorT open_queue(SaMsgHandleT handle, const SaNameT *name, const Sa
 	}
 	set32(request, 344, flags);
 	set64(request, 352, last);
+	__atomic_store_n(&saf_opened(o)->opening, number == OPEN, __ATOMIC_RELEASE);
 	error = saf_ask(handle, SHIM_SA_MSG, request, sizeof(request), NULL, 0, reply, number == OPEN ? sizeof(reply) : LEGACY_REPLY_HEAD);
 	if (error == SA_AIS_OK && number == OPEN)
 		saf_opened(o)->id = get32(reply, 24);
@@ -591,6 +594,26 @@ static cs_error_t deliver_opened(const SaMsgCallbacksT *c, const unsigned char *
 	return CS_OK;
 }
 
+/*
+ * await_open lets saMsgQueueOpen return its handle before another thread calls back for a message that was waiting. The response
+ * has been sent by now. The wait is bounded, because the opening thread may have been cancelled.
+ */
+static void await_open(SaMsgQueueHandleT queue)
+{
+	const struct timespec pause = { 0, 100000 };
+	const int most = 50000;
+	struct shim *o;
+	int i;
+
+	if (shim_get(queue, SHIM_SA_QUEUE, &o) != CS_OK)
+		return;
+	for (i = 0; i < most && __atomic_load_n(&saf_opened(o)->opening, __ATOMIC_ACQUIRE); i++)
+		nanosleep(&pause, NULL);
+	if (i == most)
+		__atomic_store_n(&saf_opened(o)->opening, 0, __ATOMIC_RELEASE);
+	shim_put(o);
+}
+
 static cs_error_t deliver(struct shim *o, struct core_event *e)
 {
 	static const uint64_t sizes[] = { 48, GROUP_HEAD, 32, 32 };
@@ -611,8 +634,10 @@ static cs_error_t deliver(struct shim *o, struct core_event *e)
 		return deliver_opened(&c, m, error);
 	if (id == DELIVERED && c.saMsgMessageDeliveredCallback != NULL)
 		c.saMsgMessageDeliveredCallback(get64(m, 24), error);
-	if (id == RECEIVED && c.saMsgMessageReceivedCallback != NULL)
+	if (id == RECEIVED && c.saMsgMessageReceivedCallback != NULL) {
+		await_open(get64(m, 24));
 		c.saMsgMessageReceivedCallback(get64(m, 24));
+	}
 	return CS_OK;
 }
 

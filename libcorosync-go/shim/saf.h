@@ -125,6 +125,7 @@ struct saf_opened {
 	uint64_t id;      /* in the service; may come after the handle, with a callback */
 	SaNameT *name;
 	uint32_t flags;
+	int opening; /* atomic: the open call has not stored the id and the handle yet */
 };
 
 static inline struct saf_opened *saf_opened(struct shim *o) { return (struct saf_opened *)&o->extra; }
@@ -157,6 +158,7 @@ static inline SaAisErrorT saf_end_open(struct shim *o, SaAisErrorT error, SaUint
 		*handle = o->handle;
 	else
 		shim_finalize(o);
+	__atomic_store_n(&saf_opened(o)->opening, 0, __ATOMIC_RELEASE);
 	shim_put(o);
 	return error;
 }

@@ -89,3 +89,9 @@ func TestAcknowledgeBesideRelease(t *testing.T) {
 		t.Errorf("got %q, and %d messages are left", m.Data, s.Messages)
 	}
 }
+
+// A message that waits in a queue is announced to a dispatching thread only once the open call has stored the handle.
+func TestReceiveCallbackFollowsOpen(t *testing.T) {
+	program := compile(t, "testdata/reopen.c", "SaMsg")
+	newCluster(t, 1, "msg").Node(1).Exec(program...)
+}
