@@ -9,7 +9,7 @@ const maxBatch = 128 << 10
 //
 // In a session with confirmations, each delivery can cost every member a disk flush and a message. A member therefore
 // queues its messages until its earlier ones are committed, and then sends them as one batch. A member of protocol 1 would
-// ignore a batch, so it counts only in the session that it was sent in. If that has ended, its messages are sent again.
+// ignore a batch, so it counts only in the session that it was sent in. If that has ended, the sender requeues it.
 type sender struct {
 	queued      [][]byte
 	queuedBytes int

@@ -156,7 +156,7 @@ func (a *actor) succeeds() {
 // compile builds a C client with the libraries of this tree, and returns its command line.
 func compile(t *testing.T, source, library string) []string {
 	dir, program := netns.BuildLibraries(t), filepath.Join(t.TempDir(), "client")
-	gcc := exec.Command("gcc", "-Wall", "-Wextra", "-Werror", "-I../../include", "-o", program, source, "-L"+dir, "-Wl,-rpath-link,"+dir, "-l"+library)
+	gcc := exec.Command("gcc", "-pthread", "-Wall", "-Wextra", "-Werror", "-I../../include", "-o", program, source, "-L"+dir, "-Wl,-rpath-link,"+dir, "-l"+library)
 	if out, err := gcc.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
