@@ -178,7 +178,7 @@ static int while_connected(void *handle)
 	/* After saLckFinalize, the service responds with the error for that. */
 	if (shim_lease_remaining(*(const uint64_t *)handle, SHIM_SA_LCK, &ns) == CS_ERR_LIBRARY)
 		return 0;
-	return ns > 0 && ns < SA_TIME_ONE_SECOND ? (int)(ns / SA_TIME_ONE_MILLISECOND) + 1 : INT_MAX;
+	return ns > 0 && ns < (int64_t)SA_TIME_ONE_SECOND ? (int)(ns / SA_TIME_ONE_MILLISECOND) + 1 : INT_MAX;
 }
 
 /* ask_waiting is saf_ask_apart for a request that fails when the lease ends the first connection. */
