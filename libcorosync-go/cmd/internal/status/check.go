@@ -75,31 +75,31 @@ func (c *Cluster) checkMembership(add adder) {
 		}
 	}
 	if here := c.Node(c.Here); here != nil && len(out) > 0 && len(out) == len(c.Nodes)-1 && here.deaf() {
-		add("cut-off", []uint32{here.ID}, here.called()+" reaches no other node",
-			"Either its network has failed, or all others are down.", "Look at the cables, interfaces and firewall of this node first.")
+		add("cut-off", []uint32{here.ID}, here.called()+" cannot reach any other node",
+			"Either its network has failed or all other nodes are down.", "Check this node's cabling, interfaces and firewall first.")
 	} else if len(out) > 0 {
-		add("node-missing", out, "not in the cluster: "+c.names(out),
-			"The cluster bears fewer failures now.", "Look at the log of corosync on these nodes, and at their network.")
+		add("node-missing", out, "missing from the membership: "+c.names(out),
+			"The cluster tolerates fewer further failures.", "Check the corosync log and the network on those nodes.")
 	}
 	if len(silent) > 0 {
-		add("node-silent", silent, "no answer from "+c.names(silent),
-			"A daemon of corosync 3.1 does not tell about itself. Any other one is overloaded.",
-			"If it is not a daemon of 3.1, look at the load of the node.")
+		add("node-silent", silent, "no status response from "+c.names(silent),
+			"Upstream corosync does not support status queries. A corosync-go node that does not respond is probably overloaded.",
+			"If the node runs corosync-go, check its load.")
 	}
 	if !c.Quorate {
-		add("no-quorum", nil, fmt.Sprintf("no quorum here: %d of %d votes, %d are needed", c.Votes, c.Expected, c.Needed),
-			"No resource runs in this part of the cluster.", "Bring missing nodes back. If they are gone for good, see corosync-quorumtool -e.")
+		add("no-quorum", nil, fmt.Sprintf("this partition has no quorum: %d of %d votes, %d needed", c.Votes, c.Expected, c.Needed),
+			"Resources that require quorum cannot run in this partition.", "Restore the missing nodes. If they are permanently down, lower the expected votes with corosync-quorumtool -e.")
 	}
 	for _, n := range c.Nodes {
 		if n.Answers && n.Member && n.Quorate != c.Quorate {
-			add("quorum-differs", []uint32{n.ID}, fmt.Sprintf("%s says %s, %s says %s", n.Name, words(n.Quorate), c.name(c.Here), words(c.Quorate)),
-				"Members of one ring should agree. They do after a moment, when it has just been formed.", "If it stays so, look at both logs.")
+			add("quorum-differs", []uint32{n.ID}, fmt.Sprintf("%s reports %s, but %s reports %s", n.Name, words(n.Quorate), c.name(c.Here), words(c.Quorate)),
+				"Members of a ring must agree on quorum, except briefly after a membership change.", "If this persists, check the logs of both nodes.")
 		}
 	}
 	for _, n := range c.Nodes {
 		if pairs := n.keys["runtime.totem.unheard"]; pairs != "" {
-			add("unheard", nil, "some nodes do not hear each other: "+pairs,
-				"Those left out of the ring cannot come back before the network is whole.", "Look at switches and firewalls between these nodes.")
+			add("unheard", nil, "partial partition: "+pairs,
+				"Excluded nodes cannot rejoin until full connectivity is restored.", "Check the switches and firewalls between these nodes.")
 			break
 		}
 	}
@@ -110,8 +110,8 @@ func (c *Cluster) checkMembership(add adder) {
 		}
 	}
 	if recent >= restlessRings {
-		add("restless", nil, fmt.Sprintf("%d times in ten minutes the ring has lost a member", recent),
-			"Each new ring interrupts all clients, and may move resources.", "The list of changes shows who comes and goes. Look at that node's load and network.")
+		add("restless", nil, fmt.Sprintf("membership is flapping: the ring lost a member %d times in 10 minutes", recent),
+			"Each membership change pauses message delivery and may cause a failover.", "Find the affected node in the list of membership changes, and check its load and network.")
 	}
 }
 
@@ -124,12 +124,12 @@ func (c *Cluster) checkStandstill(add adder) {
 			dead = append(dead, n.ID)
 		}
 	}
-	what := "the ring stands still"
+	what := "the ring is stalled"
 	if len(dead) > 0 {
-		what += ", and no pings come back from " + c.names(dead)
+		what += "; no heartbeat replies from " + c.names(dead)
 	}
-	add("standstill", dead, what, "A node does not pass the token on. No message gets through before it does, or is taken for dead.",
-		"Look again in some seconds. What is shown of other nodes is older.")
+	add("standstill", dead, what, "A node is not forwarding the token. No messages are delivered until it resumes or is declared failed.",
+		"Retry in a few seconds. Other nodes cannot be queried while the ring is stalled.")
 }
 
 // deaf tells whether all links of a node are down.
@@ -177,7 +177,7 @@ func (c *Cluster) checkSettings(add adder) {
 			texts = append(texts, fmt.Sprintf("and %d more", len(keys)-len(texts)))
 		}
 		add("settings-differ", []uint32{own.ID, n.ID}, strings.Join(texts, "; "),
-			"The nodes may judge the same failure differently.", "Copy one corosync.conf to all nodes, then: corosync-cfgtool -R")
+			"Nodes with different settings may react differently to the same failure.", "Copy the same corosync.conf to all nodes, then run: corosync-cfgtool -R")
 	}
 }
 
@@ -195,8 +195,8 @@ func (c *Cluster) checkNodes(add adder) {
 			}
 		}
 		if late >= slowTurns {
-			add("late", []uint32{n.ID}, fmt.Sprintf("%s: the daemon was not scheduled in time, %d times", n.Name, late),
-				"Other nodes may take it for dead.", "See corosync-cmapctl -m stats stats.schedmiss. for when. Give the node more processor time, or raise totem.token.")
+			add("late", []uint32{n.ID}, fmt.Sprintf("%s: the daemon missed its scheduling deadline %d times", n.Name, late),
+				"Other nodes may declare it failed.", "Give the node more CPU time or raise totem.token. To list the pauses, run: corosync-cmapctl -m stats stats.schedmiss.")
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (c *Cluster) checkLinks(add adder) {
 			case l.Lost > lossyPart:
 				lossy[w] = max(lossy[w], l.Lost)
 				if !l.lately {
-					since = " since the daemon began"
+					since = " since the daemon started"
 				}
 			case l.MTU >= leastMTU:
 				mtus[l.MTU] = true
@@ -45,18 +45,18 @@ func (c *Cluster) checkLinks(add adder) {
 	}
 	if !c.Still { // else the links of the node that holds the token are down
 		c.byNode(down, func(nodes []uint32, links string, _ float64) {
-			add("link-down", nodes, links+" down", "The next fault on another link cuts a node off.",
-				"Look at the cable, the interface and the firewall of this link.")
+			add("link-down", nodes, links+" down", "Redundancy is reduced: another link failure may isolate a node.",
+				"Check the cabling, interfaces and firewall rules of this link.")
 		})
 	}
 	c.byNode(lossy, func(nodes []uint32, links string, most float64) {
-		add("link-lossy", nodes, fmt.Sprintf("%s losing packets: up to %.0f %%%s", links, 100*most, since),
-			"Lost packets slow the whole ring down.", "Look at the errors of the interfaces (ip -s link) and of the switch.")
+		add("link-lossy", nodes, fmt.Sprintf("%s losing packets: up to %.0f%%%s", links, 100*most, since),
+			"Packet loss causes retransmissions, which slow down the whole ring.", "Check the error counters of the interfaces (ip -s link) and of the switch.")
 	})
 	if len(mtus) > 1 {
 		sizes := slices.Sorted(maps.Keys(mtus))
-		add("mtu-differs", nil, fmt.Sprintf("packets of %d bytes pass on some links, %d on others", sizes[0], sizes[len(sizes)-1]),
-			"The smallest counts for the whole ring.", "Give all interfaces and switches the same MTU.")
+		add("mtu-differs", nil, fmt.Sprintf("path MTU differs between links: %d to %d bytes", sizes[0], sizes[len(sizes)-1]),
+			"The smallest MTU applies to the whole ring.", "Configure the same MTU on all interfaces and switches.")
 	}
 }
 
@@ -89,7 +89,7 @@ func (c *Cluster) byNode(wires map[wire]float64, tell func(nodes []uint32, links
 		for _, text := range slices.Sorted(maps.Keys(peers)) {
 			names := c.names(peers[text])
 			if n := len(peers[text]); n > 1 && n == c.members()-1 {
-				names = "all others"
+				names = "all other nodes"
 			}
 			is := map[bool]string{true: "are", false: "is"}[strings.HasPrefix(text, "links")]
 			tell(append([]uint32{hub}, peers[text]...), fmt.Sprintf("%s between %s and %s %s", text, c.name(hub), names, is), most)

@@ -58,11 +58,11 @@ func (s screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case seen:
 		var b strings.Builder
 		if m.err != nil {
-			b.WriteString("The daemon does not answer: " + m.err.Error() + "\n")
+			b.WriteString("Cannot query the daemon: " + m.err.Error() + "\n")
 		} else {
 			m.c.Text(&b)
 			if len(m.c.Findings) == 0 {
-				b.WriteString("\nnothing that hurts\n")
+				b.WriteString("\nall health checks passed\n")
 			}
 		}
 		s.text = b.String()

@@ -36,7 +36,7 @@ func (c *Cluster) checkServices(add adder) {
 			case len(p.WaitingFor) > 0:
 				add("service-waiting", here, fmt.Sprintf("service %s is waiting for %s", service, c.names(p.WaitingFor)),
 					"A missing node may have acknowledged writes that the others lack, so the service refuses requests.",
-					"Start corosync and the service there. If that state is gone for good, run: corosync-cfgtool --force-primary "+service)
+					"Start corosync and the service there. If that state is permanently lost, run: corosync-cfgtool --force-primary "+service)
 			default:
 				add("service-problem", here, fmt.Sprintf("service %s on %s: %s", service, n.called(), tool.Printable(p.Problem)),
 					"The service reports this itself.", "Check the corosync log on that node.")

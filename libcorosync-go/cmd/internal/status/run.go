@@ -26,20 +26,20 @@ const DefaultAddress = "127.0.0.1:9665"
 func App(stdout, stderr io.Writer) *cli.App {
 	return &cli.App{
 		Name:            "corosync-status",
-		Usage:           "the whole cluster, seen from this node",
+		Usage:           "show the membership, quorum, links and health of the whole cluster",
 		Writer:          stdout,
 		ErrWriter:       stderr,
 		HideHelpCommand: true,
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "json", Usage: "print JSON"},
-			&cli.BoolFlag{Name: "check", Usage: "print only what hurts; exit status 1 if there is something"},
-			&cli.BoolFlag{Name: "watch", Aliases: []string{"w"}, Usage: "show it again each second (with --json: one line each)"},
-			&cli.StringFlag{Name: "web", Usage: "serve a page at `ADDRESS`, as " + DefaultAddress},
-			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "how long to wait for the cluster"},
+			&cli.BoolFlag{Name: "check", Usage: "print failed health checks only; exit 1 if any fail"},
+			&cli.BoolFlag{Name: "watch", Aliases: []string{"w"}, Usage: "refresh every second (with --json: one line per update)"},
+			&cli.StringFlag{Name: "web", Usage: "serve a status page on `ADDRESS`, such as " + DefaultAddress},
+			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "timeout for querying the cluster"},
 		},
 		Action: func(c *cli.Context) error {
 			if c.NArg() > 0 {
-				return cli.Exit(fmt.Sprintf("corosync-status: unknown word %q, see --help", c.Args().First()), 2)
+				return cli.Exit(fmt.Sprintf("corosync-status: unexpected argument %q; see --help", c.Args().First()), 2)
 			}
 			ctx, stop := signal.NotifyContext(c.Context, syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
@@ -89,10 +89,10 @@ func (r *runner) within(ctx context.Context, ask func(context.Context) error) er
 	defer cancel()
 	err := ask(ctx)
 	if errors.Is(err, view.ErrNotRunning) {
-		return errors.New("corosync does not run on this node. If it is that of corosync 3.1, use corosync-quorumtool")
+		return errors.New("corosync-go is not running on this node; with upstream corosync, use corosync-quorumtool")
 	}
 	if errors.Is(err, cserr.Access) {
-		return errors.New("this user is not admitted: try as root, or see uidgid in corosync.conf(5)")
+		return errors.New("permission denied: run as root, or see uidgid in corosync.conf(5)")
 	}
 	return err
 }
@@ -117,7 +117,7 @@ func (r *runner) once(ctx context.Context, asJSON, check bool) error {
 	case asJSON:
 		err = r.encode(c, "  ")
 	case check && len(c.Findings) == 0:
-		fmt.Fprintln(r.stdout, "nothing that hurts")
+		fmt.Fprintln(r.stdout, "all health checks passed")
 	case check:
 		var b strings.Builder
 		c.findingsText(&b)
@@ -162,6 +162,6 @@ func (r *runner) web(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(r.stdout, "http://%s/ shows the cluster. Press ctrl-C to end.\n", l.Addr())
+	fmt.Fprintf(r.stdout, "http://%s/ serves the status page. Press Ctrl-C to stop.\n", l.Addr())
 	return serve(ctx, l, r.look)
 }

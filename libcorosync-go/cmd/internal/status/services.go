@@ -124,7 +124,7 @@ func (c *Cluster) servicesTables(w io.Writer) {
 	show(w, s.Queues, []string{"QUEUE", "OPEN ON", "MESSAGES", "BYTES"}, func(x Queue) []string {
 		return []string{printable(x.Name), on(x.Node), fmt.Sprint(x.Messages), fmt.Sprint(x.Bytes)}
 	})
-	show(w, s.Work, []string{"WORK", "DONE ON", "READY ON"}, func(x Work) []string {
+	show(w, s.Work, []string{"ASSIGNMENT", "ACTIVE", "STANDBY"}, func(x Work) []string {
 		return []string{printable(x.Name), on(x.Active), on(x.Standby)}
 	})
 }
@@ -147,7 +147,7 @@ func show[T any](w io.Writer, list []T, heads []string, cells func(T) []string) 
 func (c *Cluster) wants(list []Want) string {
 	var texts []string
 	for _, x := range list {
-		text := "nobody any more"
+		text := "orphaned"
 		if x.Node != 0 {
 			text = c.name(x.Node)
 		}

@@ -136,7 +136,7 @@ func TestCable(t *testing.T) {
 	for _, f := range assemble(v, 1, noon).check() {
 		got = append(got, f.What)
 	}
-	want := []string{"link 1 between c and all others is down", "link 0 between d and all others is losing packets: up to 10 % since the daemon began"}
+	want := []string{"link 1 between c and all other nodes is down", "link 0 between d and all other nodes is losing packets: up to 10% since the daemon started"}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
@@ -177,10 +177,10 @@ func TestText(t *testing.T) {
 	c.Nodes[1].Clients = []Client{{"x\ty\x07", 3}}
 	var b strings.Builder
 	c.Text(&b)
-	if strings.ContainsAny(b.String(), "\x1b\x07") || !strings.Contains(b.String(), "3 events unread") {
+	if strings.ContainsAny(b.String(), "\x1b\x07") || !strings.Contains(b.String(), "3 events queued") {
 		t.Errorf("%q", b.String())
 	}
-	for _, want := range []string{"nobody any more", "a (shared)", "1 more"} {
+	for _, want := range []string{"orphaned", "a (shared)", "1 more"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("no %q in %s", want, b.String())
 		}

@@ -23,13 +23,13 @@ func (c *Cluster) Text(w io.Writer) {
 	}
 	fmt.Fprintf(w, ", %s", c.Transport)
 	if c.Still {
-		fmt.Fprint(w, "; THE RING STANDS STILL")
+		fmt.Fprint(w, "; RING STALLED")
 	}
 	fmt.Fprint(w, "\n\n")
 	c.nodesTable(w)
 	c.linksTable(w)
 	if len(c.Groups) > 0 {
-		t := table(w, "GROUP", "PROCESSES ON")
+		t := table(w, "GROUP", "MEMBER NODES")
 		for _, g := range c.Groups {
 			var on []string
 			for _, m := range g.Members {
@@ -41,7 +41,7 @@ func (c *Cluster) Text(w io.Writer) {
 	}
 	c.servicesTables(w)
 	if len(c.Changes) > 0 {
-		t := table(w, "RING", "SINCE", "WITHOUT", "CHANGE", "REASON")
+		t := table(w, "RING", "FORMED", "OUTAGE", "CHANGE", "REASON")
 		for _, x := range c.Changes[:min(len(c.Changes), shownChanges)] {
 			var what []string
 			if len(x.Joined) > 0 {
@@ -50,7 +50,7 @@ func (c *Cluster) Text(w io.Writer) {
 			if len(x.Left) > 0 {
 				what = append(what, "- "+c.names(x.Left))
 			}
-			row(t, x.Ring, x.Time.Format(time.TimeOnly), (time.Duration(x.Took) * time.Millisecond).String(), cmp.Or(strings.Join(what, "  "), "same nodes"), x.Reason)
+			row(t, x.Ring, x.Time.Format(time.TimeOnly), (time.Duration(x.Took) * time.Millisecond).String(), cmp.Or(strings.Join(what, "  "), "same members"), x.Reason)
 		}
 		t.Flush()
 	}
@@ -76,7 +76,7 @@ func printable(s string) string {
 }
 
 func (c *Cluster) nodesTable(w io.Writer) {
-	t := table(w, "NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "AGAIN/S", "CLIENTS")
+	t := table(w, "NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "RETRANS/S", "CLIENTS")
 	for _, n := range c.Nodes {
 		state := "member"
 		if !n.Member {
@@ -115,7 +115,7 @@ func clients(list []Client) string {
 			text += fmt.Sprintf(" x%d", count[name])
 		}
 		if lag[name] > 0 {
-			text += fmt.Sprintf(" (%d events unread)", lag[name])
+			text += fmt.Sprintf(" (%d events queued)", lag[name])
 		}
 		texts = append(texts, text)
 	}
@@ -174,7 +174,7 @@ func (n *Node) way(to uint32, number int) string {
 		case !l.Up:
 			return down
 		case l.Lost > lossyPart:
-			return fmt.Sprintf("%.2f ms, %.0f %% lost", float64(l.Latency)/1000, 100*l.Lost)
+			return fmt.Sprintf("%.2f ms, %.0f%% loss", float64(l.Latency)/1000, 100*l.Lost)
 		}
 		return fmt.Sprintf("%.2f ms", float64(l.Latency)/1000)
 	}

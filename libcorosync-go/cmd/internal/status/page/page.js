@@ -54,8 +54,8 @@ function drawState(c, problem) {
 	document.title = `${c.quorate ? "" : "NO QUORUM "}${c.name || "Corosync"}`;
 	const votes = c.votes_expected ? `, ${c.votes} of ${c.votes_expected} votes` : "";
 	at("state").className = problem || !c.quorate || c.still ? "bad" : "good";
-	at("state").textContent = problem ? `The daemon does not answer: ${problem}`
-		: `${c.quorate ? "quorate" : "no quorum"}, ${members} of ${c.nodes.length} nodes${votes}${c.still ? "; the ring stands still" : ""}`;
+	at("state").textContent = problem ? `Cannot query the daemon: ${problem}`
+		: `${c.quorate ? "quorate" : "no quorum"}, ${members} of ${c.nodes.length} nodes${votes}${c.still ? "; ring stalled" : ""}`;
 }
 
 // worst is the state of all links between two nodes, in both directions.
@@ -104,7 +104,7 @@ function drawRing(c) {
 }
 
 function drawNodes(c) {
-	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Again/s", "Clients"], c.nodes.map(n => {
+	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Clients"], c.nodes.map(n => {
 		const state = marked(n.member ? "member" : "missing", n.member ? "good" : "bad");
 		if (!n.answers) return [nameOf(c, n.id), state, ...Array(6).fill("-")];
 		const programs = {};
@@ -121,16 +121,16 @@ function map(c, number) {
 	const times = links.filter(l => l.up).map(l => l.latency_us).sort((a, b) => a - b);
 	const usual = times[Math.floor(times.length / 2)] || 0;
 	const kinds = {
-		"quick": ["as usual", l => l.latency_us <= 2 * usual],
-		"slow": ["more than twice that", () => true],
-		"lossy": ["loses packets", l => l.lost > 0.02],
+		"quick": ["normal", l => l.latency_us <= 2 * usual],
+		"slow": ["over twice the median", () => true],
+		"lossy": ["packet loss", l => l.lost > 0.02],
 		"broken": ["down", l => !l.up],
 	};
 	const order = ["broken", "lossy", "quick", "slow"];
 	const found = Object.groupBy(links, l => order.find(k => kinds[k][1](l)));
 	const about = Object.keys(kinds).filter(k => found[k]).map(k => [k, `${kinds[k][0]}: ${found[k].length}`]);
 	return make("div", {},
-		make("h3", {}, `Link ${number}, ${(usual / 1000).toFixed(2)} ms in the middle`),
+		make("h3", {}, `Link ${number}, median latency ${(usual / 1000).toFixed(2)} ms`),
 		make("svg", { class: "map", viewBox: `0 0 ${c.nodes.length} ${c.nodes.length}`, role: "img", "aria-label": `Link ${number}: ${about.map(a => a[1]).join(", ")}` },
 			...about.map(([k]) => make("path", { class: k, d: found[k].map(l => `M${l.x} ${l.y}h.9v.9h-.9z`).join("") }))),
 		make("div", { class: "key" }, ...about.map(([k, text]) =>
@@ -139,10 +139,10 @@ function map(c, number) {
 
 function drawLinks(c) {
 	const numbers = [...new Set(c.nodes.flatMap(n => n.links.map(l => l.link)))].sort((a, b) => a - b);
-	if (numbers.length === 0) return fill("links", make("p", { class: "soft" }, "Only knet measures its links."));
+	if (numbers.length === 0) return fill("links", make("p", { class: "soft" }, "Link statistics require the knet transport."));
 	if (c.nodes.length > 16) return fill("links", ...numbers.map(number => map(c, number)));
 	fill("links", ...numbers.map(number => make("div", {},
-		make("h3", {}, `Link ${number}, milliseconds`),
+		make("h3", {}, `Link ${number}, latency in ms`),
 		make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": `Link ${number}` },
 			make("table", { class: "matrix" },
 				make("thead", {}, make("tr", {}, make("th", {}, "from \\ to"),
@@ -154,39 +154,39 @@ function drawLinks(c) {
 						if (!l) return marked("", "soft");
 						if (!l.up) return marked("down", "bad");
 						const latency = (l.latency_us / 1000).toFixed(2);
-						return l.lost > 0.02 ? marked(`${Math.round(100 * l.lost)} % lost`, "warn") : marked(latency, "");
+						return l.lost > 0.02 ? marked(`${Math.round(100 * l.lost)}% loss`, "warn") : marked(latency, "");
 					}))))))),
 	));
 }
 
 function drawFindings(c) {
-	if (c.findings.length === 0) return fill("findings", make("p", { class: "good" }, "Nothing that hurts."));
+	if (c.findings.length === 0) return fill("findings", make("p", { class: "good" }, "All health checks passed."));
 	fill("findings", make("dl", {}, ...c.findings.flatMap(f => [
 		make("dt", {}, f.what), make("dd", {}, f.why, make("br"), f.do),
 	])));
 }
 
 function drawChanges(c) {
-	table("changes", ["Time", "Ring", "Without", "Change", "Reason"], c.changes.map(x => {
+	table("changes", ["Time", "Ring", "Outage", "Change", "Reason"], c.changes.map(x => {
 		const what = [x.joined.length ? `+ ${names(c, x.joined)}` : "", x.left.length ? `- ${names(c, x.left)}` : ""].filter(Boolean).join("  ");
-		return [clock(x.time), x.ring, duration(x.took_ms), what || "same nodes", make("td", { class: "long" }, x.reason)];
+		return [clock(x.time), x.ring, duration(x.took_ms), what || "same members", make("td", { class: "long" }, x.reason)];
 	}));
 }
 
 function drawGroups(c) {
-	table("groups", ["Group", "Processes on"], c.groups.map(g => [g.name, make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
+	table("groups", ["Group", "Member nodes"], c.groups.map(g => [g.name, make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
 }
 
 function drawServices(c) {
 	const s = c.services;
-	const wants = list => make("td", { class: "long" }, list.map(w => (w.node ? nameOf(c, w.node) : "nobody any more") + (w.exclusive ? "" : " (shared)")).join(", ") || "-");
+	const wants = list => make("td", { class: "long" }, list.map(w => (w.node ? nameOf(c, w.node) : "orphaned") + (w.exclusive ? "" : " (shared)")).join(", ") || "-");
 	at("services").hidden = !s || s.checkpoints.length + s.locks.length + s.queues.length + s.work.length === 0;
 	if (at("services").hidden) return;
 	table("checkpoints", ["Checkpoint", "Open", "Sections", "Bytes"], s.checkpoints.map(x => [x.name, x.open, x.sections, x.bytes]));
 	table("locks", ["Lock", "Held by", "Waiting"], s.locks.map(x => [x.name, wants(x.held), wants(x.waiting)]));
 	const on = node => node ? nameOf(c, node) : "-";
 	table("queues", ["Queue", "Open on", "Messages", "Bytes"], s.queues.map(x => [x.name, on(x.node), x.messages, x.bytes]));
-	table("work", ["Work", "Done on", "Ready on"], s.work.map(x => [x.name, on(x.active), on(x.standby)]));
+	table("work", ["Assignment", "Active", "Standby"], s.work.map(x => [x.name, on(x.active), on(x.standby)]));
 }
 
 function chart(title, unit, history, field) {
@@ -195,7 +195,7 @@ function chart(title, unit, history, field) {
 	for (const s of history) for (const [name, v] of Object.entries(s[field])) highest[name] = Math.max(highest[name] || 0, v);
 	const all = Object.keys(highest).sort((a, b) => highest[b] - highest[a]);
 	const series = all.slice(0, colours.length).sort();
-	if (all.length > series.length) title += `, the highest ${series.length} of ${all.length}`;
+	if (all.length > series.length) title += `, top ${series.length} of ${all.length}`;
 	const top = Math.max(...Object.values(highest), 0.001) * 1.1;
 	const first = history[0].time, span = Math.max(history[history.length - 1].time - first, 1);
 	const point = s => v => [left + (width - left) * (s.time - first) / span, height - 14 - (height - 24) * v / top];
@@ -219,7 +219,7 @@ function chart(title, unit, history, field) {
 
 function drawCharts(history) {
 	if (!history || history.length < 2) return;
-	fill("charts", ...chart("Slowest link of each node", "milliseconds", history, "latency"), ...chart("Frames sent", "a second", history, "sent"));
+	fill("charts", ...chart("Highest link latency per node", "ms", history, "latency"), ...chart("Frames sent", "per second", history, "sent"));
 }
 
 async function look() {
@@ -229,7 +229,7 @@ async function look() {
 		[status, history] = await Promise.all([get("status.json"), get("history.json")]);
 	} catch (e) {
 		at("state").className = "bad";
-		at("state").textContent = "corosync-status has ended. This page shows what it knew last.";
+		at("state").textContent = "Lost the connection to corosync-status. The data below is stale.";
 	}
 	setTimeout(look, 1000);
 	if (!status) return;
