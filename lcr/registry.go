@@ -11,7 +11,7 @@ var (
 	ErrNotFound   = errors.New("no such component")
 	ErrRegistered = errors.New("component is already registered")
 	ErrInUse      = errors.New("component is in use")
-	ErrWrongType  = errors.New("component has a constructor of another type")
+	ErrWrongType  = errors.New("component constructor has the wrong type")
 	ErrBadName    = errors.New("component needs a name and a constructor")
 )
 

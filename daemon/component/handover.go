@@ -12,7 +12,7 @@ func (s *Supervisor) Hand(st *handover.State) {
 	if st.Saving() {
 		for _, c := range s.list {
 			if s.busy > 0 || c.replacing != nil || c.leaving || c.current == nil {
-				st.Later("a service is being started or ended")
+				st.Later("a service is starting or stopping")
 				return
 			}
 		}

@@ -93,7 +93,7 @@ func listen(name string) (int, error) {
 	}
 	if err != nil {
 		unix.Close(fd)
-		return -1, fmt.Errorf("the socket of %s: %w", name, err)
+		return -1, fmt.Errorf("socket of %s: %w", name, err)
 	}
 	return fd, nil
 }
@@ -174,7 +174,7 @@ func (p *process) start(name string, door int, stateDir string) error {
 	if p.fd < 0 {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
-		return errors.New("this kernel has no pidfd")
+		return errors.New("this kernel does not support pidfd")
 	}
 	return cmd.Process.Release()
 }
@@ -333,12 +333,12 @@ func from(oob []byte, pid int) bool {
 func (p *process) fate() string {
 	var status unix.WaitStatus
 	if pid, err := unix.Wait4(p.PID, &status, unix.WNOHANG, nil); err != nil || pid != p.PID {
-		return "for a reason unknown"
+		return "exit status unknown"
 	}
 	if status.Signaled() {
-		return "by signal " + status.Signal().String()
+		return "signal: " + status.Signal().String()
 	}
-	return fmt.Sprintf("with status %d", status.ExitStatus())
+	return fmt.Sprintf("exit status %d", status.ExitStatus())
 }
 
 func (p *process) kill() {

@@ -18,12 +18,12 @@ import (
 // Provider returns the program of a quorum provider.
 func Provider(db *icmap.Map, name string) (string, error) {
 	if !valid(name) {
-		return "", fmt.Errorf("%q is no name for a service", name)
+		return "", fmt.Errorf("invalid service name %q", name)
 	}
 	program, _ := db.GetString("service." + name + ".program")
 	program, err := find(Directory, name, program)
 	if err == nil && filepath.Ext(program) == plugins {
-		return "", fmt.Errorf("%s is a plug-in of corosync 1.x, and no program", program)
+		return "", fmt.Errorf("%s is a corosync 1.x plug-in, not an executable", program)
 	}
 	return program, err
 }

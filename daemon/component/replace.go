@@ -53,7 +53,7 @@ func (s *Supervisor) beginReplacement(c *component, program string, automatic bo
 		return
 	}
 	if c.leaving || c.replacing != nil || c.current == nil || !c.current.Ready {
-		done(fmt.Errorf("%s is not running steadily", c.Name))
+		done(fmt.Errorf("%s is starting, stopping or already being replaced", c.Name))
 		return
 	}
 	program, err := find(s.cfg.Directory, c.Name, program)
@@ -68,7 +68,7 @@ func (s *Supervisor) beginReplacement(c *component, program string, automatic bo
 			s.keepOld(c, err)
 			return
 		}
-		s.cfg.Log.Noticef("service %s: starting %s beside process %d", c.Name, program, r.old.PID)
+		s.cfg.Log.Noticef("service %s: starting %s to replace process %d", c.Name, program, r.old.PID)
 		s.start(c, program, func(p *process, err error) { s.nextStarted(c, r, p, err) })
 	})
 }
@@ -120,7 +120,7 @@ func (s *Supervisor) nextReady(c *component, p *process) {
 
 func (s *Supervisor) switchOver(c *component, p *process) {
 	r := c.replacing
-	s.cfg.Log.Noticef("service %s: process %d (version %s) takes the place of %d (version %s)",
+	s.cfg.Log.Noticef("service %s: process %d (version %s) replaces process %d (version %s)",
 		c.Name, p.PID, p.Version, r.old.PID, r.old.Version)
 	s.answered(c, p)
 	c.current, c.next, c.Program, r.switched = p, nil, p.Program, true

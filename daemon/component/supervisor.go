@@ -116,12 +116,12 @@ func (s *Supervisor) Start() {
 		}
 		program, _ := v.Str()
 		if err := s.load(name, program); err != nil {
-			s.cfg.Log.Warningf("service %s is not started: %v", name, err)
+			s.cfg.Log.Warningf("service %s: cannot start: %v", name, err)
 		}
 	}
 	if name := s.cfg.Provider; name != "" && s.find(name) == nil {
 		if err := s.load(name, ""); err != nil {
-			s.cfg.Log.Errorf("quorum provider %s is not started, so this node has no quorum: %v", name, err)
+			s.cfg.Log.Errorf("cannot start quorum provider %s, so this node is not quorate: %v", name, err)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (s *Supervisor) command() {
 	case "replace":
 		err = s.replace(name, program)
 	default:
-		err = fmt.Errorf("unknown command %q, allowed are load, unload and replace", words[0])
+		err = fmt.Errorf("unknown command %q: must be load, unload or replace", words[0])
 	}
 	if err != nil {
 		s.result(name, err)
@@ -181,11 +181,11 @@ func (s *Supervisor) load(name, program string) error {
 	case s.draining:
 		return errShuttingDown
 	case !valid(name):
-		return fmt.Errorf("%q is no name for a service: allowed are letters, digits, - and _", name)
+		return fmt.Errorf("invalid service name %q: use only letters, digits, - and _", name)
 	case s.find(name) != nil:
-		return fmt.Errorf("%s is loaded already", name)
+		return fmt.Errorf("%s is already loaded", name)
 	case len(s.list) >= maxComponents:
-		return fmt.Errorf("%d services are loaded already", maxComponents)
+		return fmt.Errorf("the limit of %d loaded services is reached", maxComponents)
 	}
 	program, err := find(s.cfg.Directory, name, program)
 	if err != nil {
@@ -224,7 +224,7 @@ func find(directory, name, program string) (string, error) {
 		}
 	}
 	if !filepath.IsAbs(program) {
-		return "", fmt.Errorf("%s is no absolute path", program)
+		return "", fmt.Errorf("%s is not an absolute path", program)
 	}
 	info, err := os.Stat(program)
 	if err != nil {
@@ -234,7 +234,7 @@ func find(directory, name, program string) (string, error) {
 		return program, nil
 	}
 	if info.IsDir() || info.Mode()&0o111 == 0 {
-		return "", fmt.Errorf("%s is no program", program)
+		return "", fmt.Errorf("%s is not an executable file", program)
 	}
 	return program, nil
 }
@@ -282,7 +282,7 @@ func (s *Supervisor) unload(name string) error {
 	if c == nil {
 		return fmt.Errorf("%s is not loaded", name)
 	}
-	s.cfg.Log.Noticef("service %s: ending", name)
+	s.cfg.Log.Noticef("service %s: unloading", name)
 	s.remove(c)
 	return nil
 }
@@ -317,7 +317,7 @@ func (s *Supervisor) ready(c *component, p *process) {
 		s.nextReady(c, p)
 		return
 	}
-	s.cfg.Log.Noticef("service %s: version %s runs as process %d", c.Name, p.Version, p.PID)
+	s.cfg.Log.Noticef("service %s: version %s is running as process %d", c.Name, p.Version, p.PID)
 	s.publish(c, "running")
 	s.result(c.Name, nil)
 }
@@ -334,8 +334,8 @@ func (s *Supervisor) ended(c *component, p *process, how string) {
 		c.current = nil
 		s.speak(c)
 		if s.mayRestart(c) {
-			s.cfg.Log.Errorf("service %s: process %d has ended (%s). It is started again.", c.Name, p.PID, how)
-			s.result(c.Name, fmt.Errorf("%s has ended (%s); it is started again", c.Name, how))
+			s.cfg.Log.Errorf("service %s: process %d exited (%s); restarting it", c.Name, p.PID, how)
+			s.result(c.Name, fmt.Errorf("%s exited (%s); restarting it", c.Name, how))
 		}
 		if s.cfg.Loop.Now().Sub(p.since) > steadyTime {
 			c.pause = firstPause

@@ -81,7 +81,7 @@ func parseXML(file string, text []byte) (*element, Errors) {
 	}
 	d := xml.NewDecoder(bytes.NewReader(text))
 	d.CharsetReader = func(charset string, _ io.Reader) (io.Reader, error) {
-		return nil, fmt.Errorf("encoding is %q, allowed is UTF-8", charset)
+		return nil, fmt.Errorf("unsupported encoding %q: must be UTF-8", charset)
 	}
 	top := &element{}
 	stack := []*element{top}
@@ -92,10 +92,10 @@ func parseXML(file string, text []byte) (*element, Errors) {
 		switch {
 		case errors.Is(err, io.EOF):
 			if len(top.children) != 1 {
-				return fail(line, "the file has %d elements around all others, allowed is <cluster>", len(top.children))
+				return fail(line, "the file has %d root elements, but must have exactly one, <cluster>", len(top.children))
 			}
 			if e := top.children[0]; e.name != "cluster" {
-				return fail(e.line, "the file is a <%s>, allowed is <cluster>", e.name)
+				return fail(e.line, "the root element is <%s>, but must be <cluster>", e.name)
 			}
 			return top.children[0], nil
 		case errors.As(err, &syntax):
@@ -106,7 +106,7 @@ func parseXML(file string, text []byte) (*element, Errors) {
 		switch t := token.(type) {
 		case xml.StartElement:
 			if len(stack) > maxXMLDepth {
-				return fail(line, "<%s>: more than %d elements around each other", t.Name.Local, maxXMLDepth)
+				return fail(line, "<%s>: elements are nested more than %d deep", t.Name.Local, maxXMLDepth)
 			}
 			e := &element{name: t.Name.Local, line: line, attrs: t.Attr}
 			around := stack[len(stack)-1]
@@ -186,7 +186,7 @@ func (c *clusterConf) translate(root *element) {
 			c.root.open(e.name, e).copy(e)
 		case e.name == "quorumd":
 			c.element = e.name
-			c.fail(e.line, "there is no quorum disk; allowed are <quorum provider=\"NAME\"/> and <quorum> with <device model=\"net\"/>, see corosync.conf(5)")
+			c.fail(e.line, "quorum disks are not supported; use <quorum provider=\"NAME\"/>, or <quorum> with <device model=\"net\"/>; see corosync.conf(5)")
 		}
 	}
 }
@@ -261,7 +261,7 @@ func (c *clusterConf) totem(root, cman *element, links []link) {
 	}
 	if allowed := []string{"", "udp", "udpu", "knet"}; !slices.Contains(allowed, transport) {
 		c.element = cman.name
-		c.fail(cman.line, "transport is %q, allowed are udp, udpb, udpu and knet", transport)
+		c.fail(cman.line, "unsupported transport %q: must be udp, udpb, udpu or knet", transport)
 	}
 	if transport != string(UDP) {
 		broadcast = ""

@@ -190,16 +190,16 @@ func TestClusterConfKeys(t *testing.T) {
 
 func TestClusterConfErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                       "1: the file has 0 elements around all others, allowed is <cluster>",
-		"<corosync/>":                            "1: the file is a <corosync>, allowed is <cluster>",
+		"":                                       "1: the file has 0 root elements, but must have exactly one, <cluster>",
+		"<corosync/>":                            "1: the root element is <corosync>, but must be <cluster>",
 		"<cluster>":                              "1: XML: unexpected EOF",
 		"<cluster>\n<a></b></cluster>":           "2: XML: element <a> closed by </b>",
 		"<cluster>&file;</cluster>":              "1: XML: invalid character entity &file;",
 		"<cluster name='a' config_version='1'/>": "1: <cluster>: there is no <clusternode> in <clusternodes>",
-		`<?xml version="1.0" encoding="latin1"?><cluster/>`:                 `1: xml: opening charset "latin1": encoding is "latin1", allowed is UTF-8`,
-		strings.Repeat("<cluster>", 40):                                     "1: <cluster>: more than 32 elements around each other",
-		clusterText(`transport="rdma"`, ""):                                 `2: <cman>: transport is "rdma", allowed are udp, udpb, udpu and knet`,
-		clusterText("", "<quorumd/>"):                                       `3: <quorumd>: there is no quorum disk; allowed are`,
+		`<?xml version="1.0" encoding="latin1"?><cluster/>`:                 `1: xml: opening charset "latin1": unsupported encoding "latin1": must be UTF-8`,
+		strings.Repeat("<cluster>", 40):                                     "1: <cluster>: elements are nested more than 32 deep",
+		clusterText(`transport="rdma"`, ""):                                 `2: <cman>: unsupported transport "rdma": must be udp, udpb, udpu or knet`,
+		clusterText("", "<quorumd/>"):                                       `3: <quorumd>: quorum disks are not supported; use`,
 		clusterText("", "\n<totem\ntoken='fast'/>"):                         `4: <totem>: Value of key "totem.token" is expected to be integer in range (0..4294967295), but "fast" was given`,
 		clusterText("", "<totem crypto_hash='sha3'/>"):                      "3: <totem>: Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512",
 		clusterText(`two_node="1"`, "<uidgid uid='nobody1'/>"):              "3: <uidgid>: The 'nobody1' user is not found",
@@ -225,7 +225,7 @@ func TestCombine(t *testing.T) {
 		if r.Path() != file || (err == nil) != (file != "") {
 			t.Errorf("%q: %s, %v", interfaces, r.Path(), err)
 		}
-		if err != nil && !strings.Contains(err.Error(), "Allowed are cmanpreconfig, corosync_parser, openais, xmlconfig") {
+		if err != nil && !strings.Contains(err.Error(), "It must be a colon-separated list of: cmanpreconfig, corosync_parser, openais, xmlconfig") {
 			t.Error(err)
 		}
 	}

@@ -57,7 +57,7 @@ func Combine(interfaces string, readers map[string]Reader) (Reader, error) {
 		interfaces = DefaultInterface
 	}
 	refuse := func(why string) (Reader, error) {
-		return Reader{}, fmt.Errorf("%s is %q: %s. Allowed are %s, with colons between them", EnvInterfaces, interfaces, why,
+		return Reader{}, fmt.Errorf("%s is %q: %s. It must be a colon-separated list of: %s", EnvInterfaces, interfaces, why,
 			strings.Join(slices.Sorted(maps.Keys(readers)), ", "))
 	}
 	var all Reader
@@ -66,16 +66,16 @@ func Combine(interfaces string, readers map[string]Reader) (Reader, error) {
 		r, ok := readers[name]
 		switch {
 		case !ok:
-			return refuse(fmt.Sprintf("%q reads no configuration", name))
+			return refuse(fmt.Sprintf("unknown configuration reader %q", name))
 		case r.File != "" && all.File != "":
-			return refuse("only one file can be read")
+			return refuse("more than one reader uses a configuration file")
 		case r.File != "":
 			all.File, all.FileEnv = r.File, r.FileEnv
 		}
 		list = append(list, r)
 	}
 	if all.File == "" {
-		return refuse("none of these reads a file")
+		return refuse("no reader uses a configuration file")
 	}
 	all.Read = func(path string, env Env, m *icmap.Map) (Origin, error) {
 		origin := make(Origin)

@@ -93,8 +93,7 @@ func (g *Guardian) watch(cmd *exec.Cmd) {
 		if !release() {
 			return
 		}
-		g.log.Warningf("The guardian, which would tell the other nodes of a crash of this daemon, has ended (%v). "+
-			"It is started again.", err)
+		g.log.Warningf("The crash notifier (totem-guardian) exited (%v); restarting it.", err)
 		for {
 			select {
 			case <-g.stopped.Done():
@@ -134,7 +133,7 @@ func (g *Guardian) Keep(datagrams [][]byte, ways []net.Way) {
 		err = errors.Join(err, g.memory.write(nil))
 		content = nil
 		if !g.failed {
-			g.log.Warningf("The other nodes will not be told of a crash of this daemon: %v", err)
+			g.log.Warningf("Crash notification is unavailable; other nodes will detect a crash of this daemon only by timeout: %v", err)
 		}
 	}
 	g.failed, g.last = err != nil, content

@@ -303,7 +303,7 @@ func TestStartsAgain(t *testing.T) {
 	r.said(0)
 	r.kill()
 	r.hears(next, copies)
-	if !strings.Contains(r.log.String(), "It is started again") {
+	if !strings.Contains(r.log.String(), "; restarting it.") {
 		t.Errorf("log: %s", r.log.String())
 	}
 }

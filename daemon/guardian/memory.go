@@ -35,17 +35,17 @@ const (
 	maxContent = slotTwo - slotOne - 4
 )
 
-var errContent = errors.New("the content of the memory of the guardian makes no sense")
+var errContent = errors.New("the shared memory of the crash notifier is corrupt")
 
 func newMemory() (*memory, error) {
 	fd, err := unix.MemfdCreate("totem-guardian", unix.MFD_CLOEXEC|unix.MFD_ALLOW_SEALING)
 	if err != nil {
-		return nil, fmt.Errorf("make a memfd: %w", err)
+		return nil, fmt.Errorf("create a memfd: %w", err)
 	}
 	m := &memory{file: os.NewFile(uintptr(fd), "memfd")}
 	if err := m.file.Truncate(memorySize); err != nil {
 		m.close()
-		return nil, fmt.Errorf("size of the memfd: %w", err)
+		return nil, fmt.Errorf("resize the memfd: %w", err)
 	}
 	if _, err := unix.FcntlInt(uintptr(fd), unix.F_ADD_SEALS, unix.F_SEAL_SHRINK|unix.F_SEAL_GROW|unix.F_SEAL_SEAL); err != nil {
 		m.close()
@@ -76,7 +76,7 @@ func slotAt(slot uint32) int64 {
 // write replaces the content; nil is none.
 func (m *memory) write(content []byte) error {
 	if len(content) > maxContent {
-		return fmt.Errorf("%d bytes are too many, at most %d", len(content), maxContent)
+		return fmt.Errorf("%d bytes exceed the limit of %d", len(content), maxContent)
 	}
 	next := uint32(0)
 	if content != nil {

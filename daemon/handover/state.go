@@ -11,10 +11,10 @@ import (
 const Format = 1
 
 // ErrFormat says that bytes are not a state in this format.
-var ErrFormat = errors.New("not a state that this daemon can read")
+var ErrFormat = errors.New("unreadable live-upgrade state")
 
 // ErrLater is in errors of components that cannot be handed over at this moment, but soon.
-var ErrLater = errors.New("not at this moment")
+var ErrLater = errors.New("temporarily unavailable")
 
 // State is the state of a daemon on its way. It is either being saved or being restored.
 type State struct {
@@ -151,7 +151,7 @@ func (s *State) File(name string, fd *int) {
 	}
 	*fd = -1
 	if at >= len(s.files) {
-		s.Fail(fmt.Errorf("restoring %s%s: its descriptor has not come", s.prefix, name))
+		s.Fail(fmt.Errorf("restoring %s%s: its file descriptor was not received", s.prefix, name))
 	} else if at >= 0 {
 		*fd = s.files[at]
 	}

@@ -61,7 +61,7 @@ func (w *writer) kind(k byte, n uint64) { w.out = binary.AppendUvarint(append(w.
 
 func (w *writer) value(v reflect.Value, depth int) {
 	if depth > maxDepth {
-		w.fail(v, "refers to itself")
+		w.fail(v, "is cyclic or nested too deeply")
 		return
 	}
 	if v.IsZero() {
@@ -112,7 +112,7 @@ func (w *writer) value(v reflect.Value, depth int) {
 		w.out = append(w.out, pointer)
 		w.value(v.Elem(), depth+1)
 	default:
-		w.fail(v, "belongs to the process")
+		w.fail(v, "cannot be serialized")
 	}
 }
 
@@ -175,7 +175,7 @@ func (r *reader) fail(format string, args ...any) {
 
 func (r *reader) byte() byte {
 	if len(r.in) == 0 {
-		r.fail("%w: cut short", ErrFormat)
+		r.fail("%w: truncated", ErrFormat)
 		return zero
 	}
 	b := r.in[0]
@@ -186,7 +186,7 @@ func (r *reader) byte() byte {
 func (r *reader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.in)
 	if n <= 0 {
-		r.fail("%w: cut short", ErrFormat)
+		r.fail("%w: truncated", ErrFormat)
 		return 0
 	}
 	r.in = r.in[n:]
@@ -197,7 +197,7 @@ func (r *reader) uvarint() uint64 {
 func (r *reader) count() int {
 	n := r.uvarint()
 	if n > uint64(len(r.in)) {
-		r.fail("%w: cut short", ErrFormat)
+		r.fail("%w: truncated", ErrFormat)
 		return 0
 	}
 	return int(n)
@@ -258,7 +258,7 @@ func (r *reader) plain(k byte, v reflect.Value) {
 	case signed:
 		n, used := binary.Varint(r.in)
 		if used <= 0 {
-			r.fail("%w: cut short", ErrFormat)
+			r.fail("%w: truncated", ErrFormat)
 			return
 		}
 		r.in = r.in[used:]
@@ -402,7 +402,7 @@ func (r *reader) skip() {
 		r.uvarint()
 	case float:
 		if len(r.in) < 8 {
-			r.fail("%w: cut short", ErrFormat)
+			r.fail("%w: truncated", ErrFormat)
 			return
 		}
 		r.in = r.in[8:]

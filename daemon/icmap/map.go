@@ -20,11 +20,11 @@ const (
 
 // Errors of this package. engine/cmap maps them to cs_error_t.
 var (
-	ErrNotExist = errors.New("icmap: no such key")                     // CS_ERR_NOT_EXIST
-	ErrInvalid  = errors.New("icmap: type or length of value invalid") // CS_ERR_INVALID_PARAM
-	ErrName     = errors.New("icmap: key name invalid")                // CS_ERR_NAME_TOO_LONG
-	ErrExist    = errors.New("icmap: exists already")                  // CS_ERR_EXIST
-	ErrFull     = errors.New("icmap: too many keys")                   // CS_ERR_NO_MEMORY
+	ErrNotExist = errors.New("icmap: no such key")                  // CS_ERR_NOT_EXIST
+	ErrInvalid  = errors.New("icmap: invalid value type or length") // CS_ERR_INVALID_PARAM
+	ErrName     = errors.New("icmap: invalid key name")             // CS_ERR_NAME_TOO_LONG
+	ErrExist    = errors.New("icmap: already exists")               // CS_ERR_EXIST
+	ErrFull     = errors.New("icmap: too many keys")                // CS_ERR_NO_MEMORY
 )
 
 // item is one key and its value. data is replaced by Set, never written, save

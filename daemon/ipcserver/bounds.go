@@ -99,7 +99,7 @@ func (s *Server) freeMemory() {
 			if s.blocks.used <= enough {
 				return
 			}
-			c.overrun("too much waits for all clients")
+			c.overrun("the queue limit for all clients is exceeded")
 		}
 	}
 }
@@ -117,7 +117,7 @@ func (c *conn) held() int {
 func (c *conn) overrun(why string) {
 	s := c.server
 	s.overrun++
-	s.log.Errorf("client %s (pid %d) on %s does not read its events: %d queued, %d bytes; disconnecting it: %s",
+	s.log.Errorf("client %s (pid %d) on %s is not reading its events: %d queued, %d bytes; disconnecting it: %s",
 		c.procname, c.creds.PID, c.e.s.Short, c.out.count, c.out.bytes, why)
 	c.Close()
 	c.out.clear()

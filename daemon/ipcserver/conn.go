@@ -243,7 +243,7 @@ func (c *conn) enqueue(parts [][]byte) {
 		size += len(p)
 	}
 	if c.out.bytes+size > s.cfg.MaxQueueBytes {
-		c.overrun("too much waits for it")
+		c.overrun("the per-client queue limit is exceeded")
 		return
 	}
 	c.out.push(parts)

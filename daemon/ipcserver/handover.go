@@ -47,7 +47,7 @@ func (s *Server) HandDoors(st *handover.State) {
 func (s *Server) Hand(st *handover.State) {
 	if st.Saving() && len(s.crowd.list) > 0 {
 		if newest := s.crowd.list[len(s.crowd.list)-1]; s.cfg.Loop.Now().Sub(newest.since) < greetingTime {
-			st.Later("a client is being admitted")
+			st.Later("a client handshake is in progress")
 			return
 		}
 	}
@@ -126,7 +126,7 @@ func (c *conn) save(st *handover.State) {
 		h, fds = l.Hold()
 		st.Value("link", &h)
 	} else {
-		err = errors.New("its protocol has no handover")
+		err = errors.New("its IPC protocol does not support live upgrade")
 	}
 	if err != nil {
 		st.Fail(fmt.Errorf("client %s (pid %d): %w", c.procname, c.creds.PID, err))
@@ -166,7 +166,7 @@ func (s *Server) restore(st *handover.State) {
 	var err error
 	switch {
 	case c.e == nil:
-		err = fmt.Errorf("there is no service %s any more", name)
+		err = fmt.Errorf("service %s no longer exists", name)
 	case old:
 		err = s.restore1x(st, c, fds)
 	default:
@@ -174,7 +174,7 @@ func (s *Server) restore(st *handover.State) {
 		st.Value("link", &h)
 		l, ok := c.e.l.(qbListener)
 		if !ok {
-			err = fmt.Errorf("service %s has no clients any more", name)
+			err = fmt.Errorf("service %s no longer accepts clients", name)
 			break
 		}
 		var link *qbipc.ServerConn
@@ -212,7 +212,7 @@ func (s *Server) restore1x(st *handover.State, c *conn, fds []int) error {
 	var h coroipc.Held
 	st.Value("link", &h)
 	if s.door == nil {
-		return errors.New("clients of 1.x are not served")
+		return errors.New("not accepting corosync 1.x clients")
 	}
 	link, err := s.door.l.(coroListener).Resume(&h, fds)
 	if err != nil {

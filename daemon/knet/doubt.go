@@ -94,7 +94,7 @@ func (h *Handle) suspect(l *link, now clock.Instant) {
 	l.doubt, l.spared = now, l.spare != 0
 	h.routes.stale = true
 	if l.spared && l.host.trust() == trusted {
-		h.log.Infof("link: host: %d link: %d loses messages, others are taken for %d s", l.host.ID, l.local.id, l.spare/time.Second)
+		h.log.Infof("link: host: %d link: %d is losing packets; preferring other links for %d s", l.host.ID, l.local.id, l.spare/time.Second)
 	}
 	h.ping(l, now, true)
 	l.live.Pinged(now)

@@ -100,7 +100,7 @@ func New(env Env, handler Handler) *Handle {
 
 // Errors of Apply.
 var (
-	ErrNode = errors.New("the id of a node is 0, or there twice")
+	ErrNode = errors.New("a node id is 0 or duplicated")
 	ErrAddr = errors.New("two links of this node have the same address and port")
 )
 

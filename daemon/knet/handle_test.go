@@ -112,12 +112,12 @@ func TestLinkLoss(t *testing.T) {
 	}{
 		{"silence", func(w *world) {
 			w.pass = func(from, _ netip.AddrPort, _ []byte) bool { return from.Port() != 5405 }
-		}, "is down: no answer for 15", 1600 * time.Millisecond},
+		}, "is down: no reply for 15", 1600 * time.Millisecond},
 		{"one direction", func(w *world) {
 			w.pass = func(from, to netip.AddrPort, _ []byte) bool { return from != netip.AddrPortFrom(addr(0, 2), 5405) }
-		}, "is down: no answer for 15", 1600 * time.Millisecond},
+		}, "is down: no reply for 15", 1600 * time.Millisecond},
 		{"interface", func(w *world) { w.nodes[0].watch[addr(0, 1)](net.State{}) }, "is down: the interface of 10.0.0.1 is down", time.Millisecond},
-		{"closed port", func(w *world) { w.nodes[1].watch[addr(0, 2)](net.State{}) }, "is down: nobody listens at 10.0.0.2:5405", 800 * time.Millisecond},
+		{"closed port", func(w *world) { w.nodes[1].watch[addr(0, 2)](net.State{}) }, "is down: connection refused by 10.0.0.2:5405", 800 * time.Millisecond},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, 2, 2, nil)

@@ -16,7 +16,7 @@ func (h *Handle) Hand(s *handover.State, apply func() error) {
 			return
 		}
 	} else if h.crypt.phase != settled {
-		s.Later("the encryption is being changed")
+		s.Later("a crypto reconfiguration is in progress")
 		return
 	}
 	sent, received := h.Sent(), h.in.box.Stats

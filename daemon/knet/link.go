@@ -95,9 +95,9 @@ func (l *link) next() clock.Instant {
 // check sends the ping and the probe that are due, and takes the link down if answers are missing.
 func (h *Handle) check(l *link, now clock.Instant) {
 	if gone, silence := l.live.Expire(now); gone {
-		why := fmt.Sprintf("no answer for %d ms", silence.Milliseconds())
+		why := fmt.Sprintf("no reply for %d ms", silence.Milliseconds())
 		if l.alien {
-			why += ", and what comes cannot be decrypted: the keys differ"
+			why += ", and incoming packets cannot be decrypted: the keys differ"
 		}
 		h.ended(l, why)
 	}
@@ -124,7 +124,7 @@ func (h *Handle) check(l *link, now clock.Instant) {
 			top = min(top, l.egressMTU)
 		}
 		h.log.Warningf("pmtud: possible MTU misconfiguration detected. kernel is reporting MTU: %d bytes for host %d link %d "+
-			"but the other node is not acknowledging packets of this size. Messages go in fragments of %d bytes.",
+			"but the other node is not acknowledging packets of this size. Messages are fragmented at %d bytes.",
 			top, l.host.ID, l.local.id, l.mtu.Payload())
 	}
 }

@@ -59,7 +59,7 @@ func (h *Handle) applyLocal(id uint8) {
 	m, state, err := h.env.Network.Watch(set.Bind, lo.changed)
 	if err != nil {
 		// Without news of the interface, pings alone tell what works.
-		h.log.Warningf("link: link: %d the interface of %v cannot be watched: %v", id, set.Bind, err)
+		h.log.Warningf("link: link: %d cannot monitor the interface of %v: %v", id, set.Bind, err)
 		lo.state = net.State{Up: true, Addr: set.Bind.WithZone("")}
 		return
 	}
@@ -115,7 +115,7 @@ func (lo *local) open() {
 		lo.retry = now.Add(openPause)
 		if !lo.refused {
 			lo.refused = true
-			h.log.Errorf("link: link: %d cannot be opened, it is tried again each second: %v", lo.id, err)
+			h.log.Errorf("link: link: %d cannot be opened, retrying every second: %v", lo.id, err)
 		}
 		return
 	}
@@ -203,7 +203,7 @@ func (lo *local) fault(f net.Fault) {
 			h.wake(l)
 		case unix.ECONNREFUSED:
 			n.closed = h.env.Turns.Now()
-			h.down(l, "nobody listens at "+l.addr.AddrPort.String())
+			h.down(l, "connection refused by "+l.addr.AddrPort.String())
 		case unix.ENETUNREACH, unix.EHOSTUNREACH, unix.ENETDOWN, unix.EHOSTDOWN, unix.ENONET:
 			h.down(l, "no route to "+l.addr.Addr().String())
 		}

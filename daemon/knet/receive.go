@@ -113,9 +113,9 @@ func (h *Handle) process(lo *local, frames [][]byte, from []netip.AddrPort) {
 
 // Reasons to drop a packet that is well formed.
 var (
-	errStranger    = errors.New("its sender is not in the configuration")
-	errAddress     = errors.New("it came from an address that its sender does not have on that link")
-	errUnreachable = errors.New("no link to its sender works yet")
+	errStranger    = errors.New("the sender is not in the nodelist")
+	errAddress     = errors.New("the source address is not the sender's address on this link")
+	errUnreachable = errors.New("no link to the sender is up yet")
 )
 
 // packet takes one packet. A packet that is dropped changes nothing and is not answered.

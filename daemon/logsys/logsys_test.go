@@ -253,7 +253,7 @@ func TestSlowWriter(t *testing.T) {
 	}
 	close(gate)
 	s.Close(10 * time.Second)
-	if want := fmt.Sprintf("warning [MAIN  ] %d log messages were dropped because the log was too slow", lost); !strings.Contains(out.String(), want) {
+	if want := fmt.Sprintf("warning [MAIN  ] %d log messages were dropped because the log target was too slow", lost); !strings.Contains(out.String(), want) {
 		t.Errorf("loss not told")
 	}
 }

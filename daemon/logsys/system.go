@@ -353,7 +353,7 @@ func (s *System) writer() {
 		}
 		if n := s.dropped.Load(); n != told && len(s.queue) < queueLen/2 {
 			s.deliver(&Record{Time: s.opt.Now(), Subsys: "MAIN", Level: Warning, by: s.cfg.Load(),
-				Text: fmt.Sprintf("%d log messages were dropped because the log was too slow", n-told)})
+				Text: fmt.Sprintf("%d log messages were dropped because the log target was too slow", n-told)})
 			told = n
 		}
 	}

@@ -117,13 +117,13 @@ func newQuorum(n *Node) service.Engine {
 
 // registerProvider makes a component of a program that decides about the quorum.
 func (n *Node) registerProvider(name string) error {
-	refuse := fmt.Errorf("%w: quorum.provider is %q, allowed is %s", ErrProvider, name, config.Votequorum)
+	refuse := fmt.Errorf("%w: quorum.provider is %q, but must be %s", ErrProvider, name, config.Votequorum)
 	if n.env.Provider == nil {
 		return refuse
 	}
 	program, err := n.env.Provider(name)
 	if err != nil {
-		return fmt.Errorf("%w, or a program in %s: %w", refuse, component.Directory, err)
+		return fmt.Errorf("%w, or an executable in %s: %w", refuse, component.Directory, err)
 	}
 	return n.registry.Register(lcr.Component{Key: lcr.Key{Name: name}, Origin: program, New: EngineConstructor(func(n *Node) service.Engine {
 		n.provider = provider.New(name, n.env.AskProvider)

@@ -64,7 +64,7 @@ func (noBarrier) Save(uint32)           {}
 
 type noSampler struct{}
 
-var errCheck = errors.New("the configuration is only tested")
+var errCheck = errors.New("not available during a configuration test")
 
 func (noSampler) MemoryUsed() (int32, error) { return 0, errCheck }
 func (noSampler) Load15() (float64, error)   { return 0, errCheck }

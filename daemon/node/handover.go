@@ -39,7 +39,7 @@ func Settings(s *handover.State, env config.Env) (*config.Config, *icmap.Map, er
 // itself.
 func (n *Node) Hand(s *handover.State) {
 	if s.Saving() && (n.exiting || n.reloads > 0 || n.logWork.busy) {
-		s.Later("a stop or a reload is under way")
+		s.Later("a shutdown or reload is in progress")
 		return
 	}
 	if h, ok := n.env.Net.(interface{ Hand(*handover.State) }); ok {
@@ -91,7 +91,7 @@ func (n *Node) reopen() error {
 	}
 	if n.ipc != nil {
 		if err := n.ipc.OpenCoroipc(coroipc.SocketName); err != nil {
-			n.log.Warningf("Clients of corosync 1.x are not served: %v", err)
+			n.log.Warningf("Cannot accept corosync 1.x clients: %v", err)
 		}
 	}
 	return nil

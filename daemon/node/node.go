@@ -181,7 +181,7 @@ func (n *Node) register() error {
 const transportPrefix = "transport_"
 
 // ErrTransport says that totem.transport names no component.
-var ErrTransport = errors.New("the transport is not part of this daemon")
+var ErrTransport = errors.New("unsupported transport")
 
 // MissingTransport returns an error if the configuration asks for a transport that is not built in. It names the key, its
 // value and the allowed ones.
@@ -197,7 +197,7 @@ func MissingTransport(c *config.Config) error {
 			allowed = append(allowed, name)
 		}
 	}
-	return fmt.Errorf("totem.transport is %q, allowed are %s: %w",
+	return fmt.Errorf("totem.transport is %q, but must be one of %s: %w",
 		c.Totem.Transport, strings.Join(allowed, " and "), ErrTransport)
 }
 
@@ -302,7 +302,7 @@ func (n *Node) Start() error {
 	}
 	if n.ipc != nil {
 		if err := n.ipc.OpenCoroipc(coroipc.SocketName); err != nil {
-			n.log.Warningf("Clients of corosync 1.x are not served: %v", err)
+			n.log.Warningf("Cannot accept corosync 1.x clients: %v", err)
 		}
 	}
 	n.watch()
@@ -330,7 +330,7 @@ func (n *Node) removeStale() {
 	if removed := qbipc.RemoveStale([]string{
 		ipcmsg.IPCNameCmap, ipcmsg.IPCNameCfg, ipcmsg.IPCNameCpg, ipcmsg.IPCNameQuorum, ipcmsg.IPCNameVotequorum, ipcmsg.IPCNameView,
 	}) + coroipc.RemoveStale(); removed > 0 {
-		n.log.Noticef("Removed the shared memory of %d connections of a daemon that is gone", removed)
+		n.log.Noticef("Removed stale shared memory of %d IPC connections left by a previous daemon", removed)
 	}
 }
 

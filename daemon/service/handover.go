@@ -6,7 +6,7 @@ import "github.com/corosync-go/corosync/daemon/handover"
 // service, oldest first.
 func (r *Router) Hand(s *handover.State, clients func(*Loaded) []Conn) {
 	if s.Saving() && (r.syncing || r.stopping) {
-		s.Later("the services are being synchronised")
+		s.Later("service synchronization is in progress")
 		return
 	}
 	s.Value("router", r)

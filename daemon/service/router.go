@@ -121,7 +121,7 @@ func (r *Router) deliverExec(from totem.NodeID, msg []byte, foreign bool) {
 		return
 	}
 	if fn >= len(s.exec) {
-		r.discard(from, "of unknown function", fn)
+		r.discard(from, "unknown function id", fn)
 		return
 	}
 	e := &s.exec[fn]
@@ -195,7 +195,7 @@ func (r *Router) memberJoined(id totem.NodeID) {
 	} else {
 		if r.met++; r.met > maxMet {
 			if r.met&(r.met-1) == 0 {
-				r.main.Warningf("node %d is one of %d, more than the map keeps keys of", uint32(id), r.met)
+				r.main.Warningf("Not publishing membership keys for node %d: %d distinct nodes have joined, which exceeds the limit", uint32(id), r.met)
 			}
 			return
 		}

@@ -35,7 +35,7 @@ func (s *Loaded) followLog() {
 			}
 			name := nameOf(f.Call)
 			s.Lib[fn].Call = func(c Conn, req []byte) {
-				log.Tracef("Request %s of pid %d, %d bytes", name, c.PID(), len(req))
+				log.Tracef("Request %s from pid %d, %d bytes", name, c.PID(), len(req))
 				f.Call(c, req)
 			}
 		}
@@ -47,7 +47,7 @@ func (s *Loaded) followLog() {
 			}
 			name := nameOf(f.call)
 			s.exec[fn].call = func(from totem.NodeID, msg []byte, foreign bool) {
-				log.Tracef("Message %s of node %d, %d bytes", name, uint32(from), len(msg))
+				log.Tracef("Message %s from node %d, %d bytes", name, uint32(from), len(msg))
 				f.call(from, msg, foreign)
 			}
 		}

@@ -59,7 +59,7 @@ func TestFollowLog(t *testing.T) {
 	max = logsys.Debug
 	r.FollowLog()
 	use()
-	if want := []string{"CFG Request ask of pid 77, 20 bytes", "CFG Message execTell of node 3, 40 bytes"}; !slices.Equal(log, want) {
+	if want := []string{"CFG Request ask from pid 77, 20 bytes", "CFG Message execTell from node 3, 40 bytes"}; !slices.Equal(log, want) {
 		t.Errorf("log %q, want %q", log, want)
 	}
 	if h.n != 6 {

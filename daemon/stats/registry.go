@@ -339,7 +339,7 @@ func (o *Out) Fields(counters any) {
 		case time.Duration:
 			o.Uint64(name, uint64(n.Milliseconds()))
 		default:
-			panic("stats: " + name + " has a type that clients do not know")
+			panic("stats: " + name + " has a type that cmap does not support")
 		}
 	}
 }

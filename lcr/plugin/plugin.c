@@ -62,7 +62,7 @@ void tell(int kind, uint32_t number, uint64_t client, const struct iovec *iov, i
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n <= 0)
-			fail("the program around it has ended");
+			fail("lost the connection to the parent process");
 		left -= (size_t)n;
 		while (i < count + 2 && (size_t)n >= v[i].iov_len)
 			n -= (ssize_t)v[i++].iov_len;
@@ -285,7 +285,7 @@ static void start(const char *name, int version)
 	int i;
 
 	if (lcr_ifact_reference(&handle, name, version, NULL, NULL) != 0) {
-		fprintf(stderr, "corosync-plugin: no file in %s has the service %s, version %d\n", directory, name, version);
+		fprintf(stderr, "corosync-plugin: no plug-in in %s provides service %s, version %d\n", directory, name, version);
 		exit(2);
 	}
 	link_engine((struct lcr_iface *)(uintptr_t)handle);
@@ -487,7 +487,7 @@ int main(int argc, char **argv)
 	struct frame *f;
 
 	if (argc != 4) {
-		fprintf(stderr, "corosync-plugin-host is started by corosync-plugin\n");
+		fprintf(stderr, "corosync-plugin-host is an internal helper of corosync-plugin; do not run it directly\n");
 		return 2;
 	}
 	directory = argv[1];

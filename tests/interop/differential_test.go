@@ -314,9 +314,9 @@ var logAllowed = []struct{ re, why string }{
 	{`\[QUORUM\] (Sync|Members)`, "which rings lie between depends on timing"},
 	{`\[QUORUM\] This node is within the (non-)?primary`, "which rings lie between depends on timing"},
 	{`\[MAIN\] Corosync main process was not scheduled`, "depends on the machine"},
-	{`\[MAIN\] Frames of this ring are not encrypted`, "3.1 does not warn of it"},
-	{`\[MAIN\] One dead node can make sbd reset all`, "3.1 does not warn of it"},
-	{`\[TOTEM\] (All nodes|Not all nodes) hear each other`, "a partition is made one node after the other, and 3.1 does not notice"},
+	{`\[MAIN\] Cluster traffic is not encrypted`, "3.1 does not warn of it"},
+	{`\[MAIN\] A single node failure can make sbd reset all`, "3.1 does not warn of it"},
+	{`\[TOTEM\] Partial partition( resolved)?: `, "a partition is made one node after the other, and 3.1 does not notice"},
 	{`^\+ .* UDPU member`, "a C daemon that hardly gets to run does not always say it"},
 	{`Service engine (un)?loaded: corosync view|\[QB\] server name: view`, "3.1 does not have this service"},
 }

@@ -54,7 +54,7 @@ func (d Daemon) lacks(opt Options) string {
 	}
 	// What else may be wrong with it shows when it is started.
 	out, _ := exec.Command(d.Path, "-t", "-c", f.Name()).CombinedOutput()
-	if bytes.Contains(out, []byte("the transport is not part of this daemon")) {
+	if bytes.Contains(out, []byte("unsupported transport")) {
 		return "our daemon has no transport " + opt.Transport
 	}
 	return ""

@@ -336,7 +336,7 @@ func TestStrangerInTheGroup(t *testing.T) {
 		}
 		c.Node(id).Exec("corosync-cfgtool", "-R")
 		if id == 1 {
-			c.Node(1).WaitLog("node 2 does not hear node 3", 0, formTimeout)
+			c.Node(1).WaitLog("node 2 receives no traffic from node 3", 0, formTimeout)
 		}
 	}
 	c.WaitRing(formTimeout)
@@ -368,7 +368,7 @@ func TestMisnumberedNode(t *testing.T) {
 			if now := c.WaitRing(time.Second, 1, 2); now != ring {
 				t.Errorf("ring %s, was %s", now, ring)
 			}
-			if log := c.Node(2).ReadLog(); transport != Knet && !strings.Contains(log, "10.77.0.3 says that it is node 1, but the nodelist has it as node 3") {
+			if log := c.Node(2).ReadLog(); transport != Knet && !strings.Contains(log, "Ignoring packets from 10.77.0.3: it identifies as node 1, but the nodelist has it as node 3") {
 				t.Errorf("the log does not tell why node 3 is missing:\n%s", log)
 			}
 			c.Settle(formTimeout)

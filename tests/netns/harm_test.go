@@ -113,7 +113,7 @@ func TestDumpsHaveABound(t *testing.T) {
 	_, n := admitted(t)
 	// How many it writes before is counted in daemon/cmd/corosync, where the disk is never slow.
 	n.Exec(asNobody("sh", "-c", "for i in $(seq 20); do corosync-cmapctl -s runtime.blackbox.dump_flight_data str $i || exit; done")...)
-	n.WaitLog(`Recent messages are not written to a file again so soon`, 0, 5*time.Second)
+	n.WaitLog(`Skipping the blackbox dump`, 0, 5*time.Second)
 }
 
 // The operator is told that the frames of the ring can be forged, and the log, which has what that needs, is not for all.
@@ -121,7 +121,7 @@ func TestExposedRing(t *testing.T) {
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t)})
 	c.UpAndFormed(formTimeout)
 	n := c.Node(1)
-	n.WaitLog(`warning .*Frames of this ring are not encrypted \(totem.transport: udpu\)`, 0, time.Second)
+	n.WaitLog(`warning .*Cluster traffic is not encrypted \(totem.transport: udpu\)`, 0, time.Second)
 	st, err := os.Stat(filepath.Join(n.Dir(), "log/corosync/corosync.log"))
 	if err != nil || st.Mode()&0o004 != 0 {
 		t.Errorf("the log has mode %v, %v", st.Mode(), err)
@@ -142,11 +142,11 @@ func TestChangedTimings(t *testing.T) {
 func TestTrace(t *testing.T) {
 	Need(t, "corosync-cmapctl", "corosync-cpgtool")
 	lines := []string{
-		`trace .*\[TOTEM \] Received JOIN from node 1: ring number [0-9a-f]+, considers nodes 1, failed none`,
+		`trace .*\[TOTEM \] Received JOIN from node 1: ring seq [0-9a-f]+, proc list 1, failed list none`,
 		`trace .*\[TOTEM \] Sending to node 1: commit token 1 of ring 1\.[0-9a-f]+ from node 1: members 1`,
-		`trace .*\[TOTEM \] Received token [0-9a-f]+ of ring 1\.[0-9a-f]+ from node 1: last message 0`,
+		`trace .*\[TOTEM \] Received token [0-9a-f]+ of ring 1\.[0-9a-f]+ from node 1: seq 0`,
 		`trace .*\[TOTEM \] Sending to all: message 1 of ring 1\.[0-9a-f]+ from node 1, \d+ bytes`,
-		`trace .*\[VOTEQ \] Message execNodeInfo of node 1, \d+ bytes`,
+		`trace .*\[VOTEQ \] Message execNodeInfo from node 1, \d+ bytes`,
 	}
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t), Logging: []KV{{"debug", "trace"}}})
 	c.UpAndFormed(formTimeout)
@@ -155,7 +155,7 @@ func TestTrace(t *testing.T) {
 		n.WaitLog(re, 0, 5*time.Second)
 	}
 	n.Exec("corosync-cmapctl", "-s", "logging.debug", "str", "on")
-	_, off := n.WaitLog(`\[CMAP  \] Request set of pid \d+, \d+ bytes`, 0, 5*time.Second)
+	_, off := n.WaitLog(`\[CMAP  \] Request set from pid \d+, \d+ bytes`, 0, 5*time.Second)
 	// The change is made by another goroutine, and the loop hears of it. Then nothing is traced.
 	c.Eventually(5*time.Second, func() error {
 		off = len(n.ReadLog())

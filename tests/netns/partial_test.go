@@ -120,7 +120,7 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 	if whole > wholeMax {
 		t.Errorf("one ring %v after the network is whole", whole)
 	}
-	if name == "pair" && !strings.Contains(said, "node 1 does not hear node 2") {
+	if name == "pair" && !strings.Contains(said, "node 1 receives no traffic from node 2") {
 		t.Errorf("the map does not name the pair:\n%s", said)
 	}
 }

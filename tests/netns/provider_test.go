@@ -231,7 +231,7 @@ func TestQuorumProviderOfManual(t *testing.T) {
 	c.WaitQuorate(patience, true)
 	c.Node(1).Kill()
 	c.WaitQuorate(patience, false, 2)
-	if log := c.Node(2).ReadLog(); !strings.Contains(log, "Quorum provider node1: nodes [2] have no quorum: node 1 is not here") {
+	if log := c.Node(2).ReadLog(); !strings.Contains(log, "Quorum provider node1: nodes [2] are not quorate: node 1 is not here") {
 		t.Errorf("the log has no reason:\n%s", log)
 	}
 	c.Node(1).Start()

@@ -79,13 +79,13 @@ func TestReplaceFails(t *testing.T) {
 	for _, x := range []struct{ step, want string }{
 		{"is missing", "no such file"},
 		{"is no program", "exec format error"},
-		{"exits", "has ended"},
+		{"exits", "the new daemon exited"},
 		{"refuses", "not to its taste"},
-		{"talks nonsense", "something else"},
-		{"dies with the node", "has ended"},
-		{"hangs with the node", "has not answered within 333"},
+		{"talks nonsense", "unexpected message on the control socket"},
+		{"dies with the node", "the new daemon exited"},
+		{"hangs with the node", "did not respond within 333"},
 		{"cannot restore", "has no such thing"},
-		{"hangs", "has not answered within 20s"},
+		{"hangs", "did not respond within 20s"},
 	} {
 		path := filepath.Join(dir, "successor-"+x.step)
 		var err error

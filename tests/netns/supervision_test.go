@@ -113,7 +113,7 @@ func TestForcePrimary(t *testing.T) {
 	l.Partition([]int{1}, []int{2}, []int{3})
 	l.WaitQuorate(patience, false, 2, 3)
 	l.signalService(3, "KILL")
-	l.Node(3).WaitLog("service kv: process .* has ended", 0, patience)
+	l.Node(3).WaitLog("service kv: process .* exited", 0, patience)
 	l.Partition([]int{1, 3}, []int{2})
 	l.await(1, 0, "kv: waiting for node 2,", l.cfgtool, "--components")
 	l.await(3, 1, "service-waiting: service kv is waiting for n2", l.status, "--check")

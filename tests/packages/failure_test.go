@@ -31,12 +31,12 @@ func TestFailedLiveUpgrade(t *testing.T) {
 	s.run("install /etc/hostname '/srv/successor-cannot start' && dpkg-divert --local --no-rename --add /usr/sbin/corosync")
 	for _, c := range []struct{ step, reason string }{
 		{"cannot start", "exec format error"},
-		{"exits", "has ended"},
+		{"exits", "the new daemon exited"},
 		{"refuses", "not to its taste"},
 		{"hangs", "within 20s"},
 		{"cannot restore", "has no such thing"},
 		{"hangs with the node", "within 333"},
-		{"dies with the node", "has ended"},
+		{"dies with the node", "the new daemon exited"},
 	} {
 		failAt(s, c.step)
 		upgradeFails(s, reinstall, c.reason)

@@ -41,7 +41,7 @@ func (d *dumps) dump(dir string, sys *logsys.System) {
 	denied := len(d.recent) >= dumpsBurst || !d.busy.CompareAndSwap(false, true)
 	if denied {
 		if !d.denied {
-			sys.Logger("MAIN").Warningf("Recent messages are not written to a file again so soon: at most %d times in %v", dumpsBurst, dumpsPeriod)
+			sys.Logger("MAIN").Warningf("Skipping the blackbox dump: one is in progress, or the limit of %d dumps in %v is reached", dumpsBurst, dumpsPeriod)
 		}
 		d.denied = true
 		return

@@ -107,7 +107,7 @@ func detach(dir string, log logsys.Logger) int {
 	if err := cmd.Wait(); errors.As(err, &state) && state.ExitCode() > 0 {
 		return state.ExitCode()
 	} else if err != nil && !strings.HasPrefix(err.Error(), "exit status") {
-		log.Errorf("Corosync ended at start: %s", err)
+		log.Errorf("Corosync exited during startup: %s", err)
 		return exitFatal
 	}
 	return exitOK

@@ -15,11 +15,12 @@ func warnExposed(c *config.Config, set logsys.Settings, log logsys.Logger) {
 	// 3.2 encrypts where the file says nothing. A node that did so would not hear those of 3.1.
 	cure := "set totem.transport to knet, with crypto_cipher and crypto_hash"
 	if c.Totem.Transport == config.Knet {
-		cure = "make a key with corosync-keygen, copy it to all nodes, set totem.crypto_cipher to aes256 and " +
+		cure = "generate a key with corosync-keygen, copy it to all nodes, set totem.crypto_cipher to aes256 and " +
 			"totem.crypto_hash to sha256, and reload"
 	}
-	log.Warningf("Frames of this ring are not encrypted (totem.transport: %s). Any user of any machine that reaches a node "+
-		"can forge them, and so end nodes and send to any group. To encrypt: %s. See SECURITY in corosync.conf(5).",
+	log.Warningf("Cluster traffic is not encrypted (totem.transport: %s). Any user on a host that can reach a node "+
+		"can forge packets to shut down nodes or send to any CPG group. To enable encryption, %s. "+
+		"See SECURITY in corosync.conf(5).",
 		c.Totem.Transport, cure)
 	seen := make(map[string]bool)
 	check := func(t *logsys.Target) {
@@ -28,7 +29,7 @@ func warnExposed(c *config.Config, set logsys.Settings, log logsys.Logger) {
 		}
 		seen[t.Logfile] = true
 		if st, err := os.Stat(t.Logfile); err == nil && st.Mode().IsRegular() && st.Mode()&0o004 != 0 {
-			log.Warningf("All users can read %s. It has the ring id, which forged frames need: chmod o-r %s", t.Logfile, t.Logfile)
+			log.Warningf("Log file %s is world-readable and reveals the ring id, which is needed to forge packets. Run: chmod o-r %s", t.Logfile, t.Logfile)
 		}
 	}
 	check(&set.Target)

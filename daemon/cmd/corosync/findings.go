@@ -33,8 +33,8 @@ func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
 	var list []finding
 	if timeout, file := watchdog(root); timeout != 0 && cfg.Totem.Notice() >= timeout {
 		list = append(list, finding{"watchdog-short",
-			fmt.Sprintf("a dead node is noticed within %v, and the watchdog waits for %v", cfg.Totem.Notice(), timeout),
-			"One dead node can make sbd reset all the others.",
+			fmt.Sprintf("failure detection takes up to %v, but the sbd watchdog timeout is only %v", cfg.Totem.Notice(), timeout),
+			"A single node failure can make sbd reset all surviving nodes.",
 			"Raise SBD_WATCHDOG_TIMEOUT in " + file + ", or lower totem.token, totem.token_coefficient or totem.consensus."})
 	}
 	links := 0
@@ -44,13 +44,13 @@ func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
 		}
 	}
 	if links == 1 && len(cfg.Nodes) > 1 {
-		list = append(list, finding{"one-link", "the nodes have one link only", "One cable or switch can part the cluster.",
+		list = append(list, finding{"one-link", "the cluster has no redundant link", "A single link or switch failure can partition the cluster.",
 			"Add a second network as ring1_addr of each node in corosync.conf."})
 	}
 	if votes := votesOf(cfg, db); votes > 0 && votes%2 == 0 && cfg.Quorum.Device == "" && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
-		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has %d votes, and nothing breaks a tie", votes),
-			"If it parts in the middle, neither half has quorum.",
-			"Add a quorum device (corosync-qdevice), or set auto_tie_breaker, or two_node for two nodes."})
+		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has an even number of votes (%d) and no tie-breaker", votes),
+			"After an even split, neither partition is quorate.",
+			"Add a quorum device (corosync-qdevice), or set auto_tie_breaker, or set two_node in a two-node cluster."})
 	}
 	return list
 }
@@ -98,8 +98,8 @@ func examineDisk(dir string) []finding {
 	if took < slowWrite {
 		return nil
 	}
-	return []finding{{"slow-disk", fmt.Sprintf("a small file in %s takes %v", filepath.Clean(dir), took.Round(time.Millisecond)),
-		"Each new ring waits for such a file.", "Move the directory to another disk with system.state_dir, or look at what writes there."}}
+	return []finding{{"slow-disk", fmt.Sprintf("a synchronous write to %s took %v", filepath.Clean(dir), took.Round(time.Millisecond)),
+		"Every membership change waits for the ring id to be written there.", "Move the state directory to a faster disk with system.state_dir, or reduce other I/O on this disk."}}
 }
 
 // examinePriority says that the daemon has to wait for other programs.
@@ -107,6 +107,6 @@ func examinePriority(cfg *config.Config) []finding {
 	if !cfg.System.SchedRR || sched.Current() != sched.Normal {
 		return nil
 	}
-	return []finding{{"no-realtime", "the daemon has no real-time priority", "On a busy node others may take it for dead.",
-		"Start it as root, and where control groups forbid it see system.move_to_root_cgroup in corosync.conf(5)."}}
+	return []finding{{"no-realtime", "the daemon is running without real-time priority", "Under CPU load, the other nodes may declare this node failed.",
+		"Start the daemon as root. If its cgroup denies real-time scheduling, see system.move_to_root_cgroup in corosync.conf(5)."}}
 }

@@ -103,7 +103,7 @@ func (l line) receive(wait time.Duration) (kind byte, text string, fds []int, er
 func (l line) sendState(s *handover.State) error {
 	fd, err := unix.MemfdCreate("corosync-handover", unix.MFD_CLOEXEC)
 	if err != nil {
-		return os.NewSyscallError("make a memfd", err)
+		return os.NewSyscallError("create a memfd", err)
 	}
 	file := os.NewFile(uintptr(fd), "handover")
 	defer file.Close()
@@ -124,7 +124,7 @@ func (l line) sendState(s *handover.State) error {
 	return nil
 }
 
-var errLine = errors.New("the other daemon says something else than was expected")
+var errLine = errors.New("unexpected message on the control socket")
 
 // receiveState waits for a state.
 func (l line) receiveState() (*handover.State, error) {

@@ -120,7 +120,7 @@ func run(argv []string, stdout, stderr io.Writer) int {
 
 func showVersion(w io.Writer) {
 	fmt.Fprintf(w, "Corosync Cluster Engine, version '%s'\n", version)
-	fmt.Fprintf(w, "This is corosync-go, written anew in Go to stand in for that release; commit %s\n", source())
+	fmt.Fprintf(w, "This is corosync-go, a drop-in Go implementation of that release; commit %s\n", source())
 	fmt.Fprintf(w, "\nBuilt-in features:%s\n", features)
 	fmt.Fprintf(w, "Available crypto models: %s\n", strings.Join(config.Values("totem.crypto_model"), " "))
 	fmt.Fprintf(w, "Available crypto ciphers: %s\n", strings.Join(config.Values("totem.crypto_cipher"), " "))
@@ -236,7 +236,7 @@ func start(s settings, stdout, stderr io.Writer) int {
 	switch {
 	case s.test:
 		if err := check(cfg, m); err != nil {
-			complain("%s: a start would fail: %s", cfg.Path, err)
+			complain("%s: the daemon would fail to start: %s", cfg.Path, err)
 			return leave(sys, exitMainConfig)
 		}
 		fmt.Fprintln(stdout, patience(&cfg.Totem.Params))

@@ -73,7 +73,7 @@ func TestOptions(t *testing.T) {
 		}
 	}
 	stdout, stderr, code := program(t, "-v", "-x")
-	if code != 0 || stderr != "" || !strings.HasPrefix(stdout, "Corosync Cluster Engine, version '3.2.0'\nThis is corosync-go, written anew in Go to stand in for that release; commit ") {
+	if code != 0 || stderr != "" || !strings.HasPrefix(stdout, "Corosync Cluster Engine, version '3.2.0'\nThis is corosync-go, a drop-in Go implementation of that release; commit ") {
 		t.Errorf("-v: %d %q %q", code, stdout, stderr)
 	}
 	for _, line := range []string{
@@ -130,7 +130,7 @@ func TestConfigTestLikeC(t *testing.T) {
 			}
 			_, want, wantCode := execute(t, os.Environ(), reference, "-t", "-c", path)
 			_, got, code := program(t, "-t", "-c", path)
-			if strings.Contains(got, "a start would fail") && wantCode == 0 {
+			if strings.Contains(got, "the daemon would fail to start") && wantCode == 0 {
 				return // the C daemon only finds that out when it starts
 			}
 			if code != wantCode {
@@ -153,8 +153,8 @@ func TestConfigTestStarts(t *testing.T) {
 		"logging {\nto_syslog: no\nto_stderr: no\n}\n"
 	for more, reason := range map[string]string{
 		"quorum {\nprovider: corosync_votequorum\n}\nresources {\nwatchdog_device: /nonexistent\n}\n": "",
-		"quorum {\nprovider: corosync_ykd\n}\n":                                                       `quorum.provider is "corosync_ykd", allowed is corosync_votequorum`,
-		"totem {\ninterface {\nlinknumber: 0\nknet_transport: sctp\n}\n}\n":                           `totem.interface.0.knet_transport is "sctp", allowed is udp`,
+		"quorum {\nprovider: corosync_ykd\n}\n":                                                       `quorum.provider is "corosync_ykd", but must be corosync_votequorum`,
+		"totem {\ninterface {\nlinknumber: 0\nknet_transport: sctp\n}\n}\n":                           `totem.interface.0.knet_transport is "sctp", but must be udp`,
 		"system {\npriority: high\n}\n":                                                               "Priority value high is invalid",
 		"quorum {\nprovider: corosync_votequorum\nlast_man_standing: 1\nexpected_votes: 0\n}\n":       "",
 	} {
@@ -181,9 +181,9 @@ func TestInterfaces(t *testing.T) {
 		{"xmlconfig", text, ""},
 		{"xmlconfig:cmanpreconfig", text, ""},
 		{"xmlconfig", strings.Replace(text, "nodeid='1'", "nodeid='70000'", 1), "Knet requires nodeid to be less than 65536 for address '127.0.0.1'. (" + file + ":3, nodelist.node.0.nodeid)"},
-		{"xmlconfig", "totem {\n}\n", "parser error: " + file + ":3: the file has 0 elements around all others, allowed is <cluster>"},
+		{"xmlconfig", "totem {\n}\n", "parser error: " + file + ":3: the file has 0 root elements, but must have exactly one, <cluster>"},
 		{"corosync_parser", text, "parser error: " + file + ":1: Line is not opening or closing section or key value"},
-		{"ccsconfig", text, `COROSYNC_DEFAULT_CONFIG_IFACE is "ccsconfig": "ccsconfig" reads no configuration. Allowed are cmanpreconfig, corosync_parser, `},
+		{"ccsconfig", text, `COROSYNC_DEFAULT_CONFIG_IFACE is "ccsconfig": unknown configuration reader "ccsconfig". It must be a colon-separated list of: cmanpreconfig, corosync_parser, `},
 	} {
 		if err := os.WriteFile(file, []byte(x.text), 0o600); err != nil {
 			t.Fatal(err)

@@ -64,7 +64,7 @@ func patience(p *config.Params) string {
 	if p.Notice() < p.Token()+p.Consensus() {
 		why = "silence_timeout"
 	}
-	return fmt.Sprintf("The other nodes notice within %v that a node has died (%s).", p.Notice(), why)
+	return fmt.Sprintf("A node failure is detected within %v (%s).", p.Notice(), why)
 }
 
 // outlasted tells the operator of a cluster that would reset all its machines when one dies: sbd sees no healthy cluster while a new
@@ -74,6 +74,7 @@ func outlasted(p *config.Params, root string) string {
 	if timeout == 0 || p.Notice() < timeout {
 		return ""
 	}
-	return fmt.Sprintf("One dead node can make sbd reset all the others: they need up to %v to notice it, and the watchdog waits for %v only. "+
+	return fmt.Sprintf("A single node failure can make sbd reset all surviving nodes: failure detection takes up to %v, "+
+		"but the sbd watchdog timeout is only %v. "+
 		"Raise SBD_WATCHDOG_TIMEOUT in %s, or lower totem.token, totem.token_coefficient or totem.consensus.", p.Notice(), timeout, file)
 }

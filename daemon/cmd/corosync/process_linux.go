@@ -148,7 +148,7 @@ func acquire(path string, log logsys.Logger) (*pidFile, int) {
 }
 
 var (
-	errLocked = errors.New("another process has locked it")
+	errLocked = errors.New("locked by another process")
 	errOpen   = errors.New("cannot create the lock file")
 )
 

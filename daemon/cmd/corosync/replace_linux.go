@@ -195,8 +195,8 @@ func succeed(path string, env []string, settings *handover.State) (*successor, e
 }
 
 var (
-	errExited     = errors.New("the new daemon has ended")
-	errNoResponse = errors.New("the new daemon has not answered")
+	errExited     = errors.New("the new daemon exited")
+	errNoResponse = errors.New("the new daemon did not respond")
 )
 
 // exchange sends a state to the new program, and returns the text of its response.
@@ -255,7 +255,7 @@ func failure(err error) string { return "failed: " + err.Error() }
 func (s *server) replaced(status string) { s.report(node.KeyReplaced, status) }
 
 func (s *server) notReplaced(err error) {
-	s.log.Errorf("This daemon has not been replaced, and goes on: %v", err)
+	s.log.Errorf("Live upgrade failed, this daemon keeps running: %v", err)
 	s.updatePending(func() {
 		s.replacing = false
 		s.offerKeys()
@@ -307,7 +307,7 @@ func (s *server) handOver(n *successor, state *handover.State) error {
 	s.lock.Load().give()
 	s.replacedBy = n
 	s.relay.forwardTo(n.cmd.Process.Pid)
-	s.log.Noticef("Process %d has taken the place of this one. The node stood still for %.1f ms.", n.cmd.Process.Pid,
+	s.log.Noticef("Live upgrade complete: process %d has replaced this daemon. The node was paused for %.1f ms.", n.cmd.Process.Pid,
 		float64(time.Since(begin))/float64(time.Millisecond))
 	s.ended, s.status = true, handedOver
 	s.loop.Halt()

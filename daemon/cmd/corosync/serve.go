@@ -218,7 +218,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 func (s *server) guard(lockFile string) {
 	var err error
 	if s.guardian, err = guardian.Start(lockFile, s.log); err != nil {
-		s.log.Warningf("Without a guardian the other nodes notice a crash of this daemon only when the token is lost: %v", err)
+		s.log.Warningf("Cannot start the crash notifier; other nodes will detect a crash of this daemon only by timeout: %v", err)
 	}
 }
 

@@ -138,7 +138,7 @@ func (p *predecessor) node() (*handover.State, error) {
 	return p.line.receiveState()
 }
 
-var errAborted = errors.New("the old daemon goes on")
+var errAborted = errors.New("the old daemon aborted the live upgrade and keeps running")
 
 // take says that the node is restored, and waits until it may run.
 func (p *predecessor) take() error {
@@ -169,7 +169,7 @@ func (s *server) takeOver(from *predecessor, state *handover.State) error {
 	from.line.fd = -1
 	time.AfterFunc(garbageRest, func() { debug.SetGCPercent(s.gcPercent) })
 	s.sys.Quiet(false)
-	s.log.Noticef("Corosync Cluster Engine %s (commit %s) has taken the place of the process before", version, source())
+	s.log.Noticef("Corosync Cluster Engine %s (commit %s) has taken over from the previous process", version, source())
 	s.settling = true
 	s.report(keyServices, servicesUpgrading)
 	s.replaced(fmt.Sprintf("done: process %d, version %s, commit %s", os.Getpid(), version, source()))

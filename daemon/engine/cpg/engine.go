@@ -223,7 +223,7 @@ func (e *Engine) leave(l leave) {
 	e.departing[l]++
 	if !e.stopping && (e.waiting() || len(e.leaves) > 0) {
 		if len(e.leaves) >= maxWaiting {
-			e.api.Log().Errorf("too many processes to announce as gone; pid %d stays until this node leaves", l.pid)
+			e.api.Log().Errorf("too many pending process departures; pid %d remains a group member until this node leaves", l.pid)
 			e.departed(l)
 			return
 		}

@@ -57,7 +57,7 @@ func (e *Engine) roomFor(m member, name []byte) bool {
 		return true
 	}
 	if e.crowd++; e.crowd&(e.crowd-1) == 0 {
-		e.api.Log().Errorf("process %d of node %d does not fit into the table of %d processes (%d so far)",
+		e.api.Log().Errorf("ignoring the join of pid %d on node %d: the process table is full at %d entries (%d so far)",
 			m.pid, uint32(m.node), maxProcesses, e.crowd)
 	}
 	return false
@@ -121,7 +121,7 @@ func (e *Engine) execJoinList(from totem.NodeID, msg []byte, foreign bool) {
 	e.api.Log().Debugf("got joinlist message from node %d", uint32(from))
 	for i := range list.Len() {
 		if len(e.sync.collected) >= maxCollected {
-			e.api.Log().Errorf("joinlist of node %d does not fit", uint32(from))
+			e.api.Log().Errorf("truncating the joinlist of node %d: too many entries", uint32(from))
 			return
 		}
 		x := list.At(i)

@@ -26,10 +26,10 @@ const zeroCopyPrefix = "corosync_zerocopy-"
 var zeroCopyDirs = []string{"/dev/shm", "/var/run", "/run"}
 
 var (
-	errZeroCopyPath  = errors.New("not a zero copy file of this client")
-	errZeroCopySize  = errors.New("zero copy size out of range")
-	errZeroCopyCount = errors.New("too many zero copy maps")
-	errZeroCopyGone  = errors.New("zero copy memory is gone")
+	errZeroCopyPath  = errors.New("the zero-copy file does not belong to this client")
+	errZeroCopySize  = errors.New("zero-copy buffer size out of range")
+	errZeroCopyCount = errors.New("too many zero-copy buffers")
+	errZeroCopyGone  = errors.New("zero-copy buffer is no longer accessible")
 )
 
 // zeroCopy is memory shared with a client:
@@ -167,7 +167,7 @@ func (e *Engine) libZeroCopyAlloc(c service.Conn, req []byte) {
 	// The library does not look at the error. Without a token it fails when it sends.
 	if err != nil {
 		if e.mapsRefused++; e.mapsRefused&(e.mapsRefused-1) == 0 {
-			e.api.Log().Warningf("zero copy refused to pid %d: %v (%d so far)", c.PID(), err, e.mapsRefused)
+			e.api.Log().Warningf("zero-copy request of pid %d refused: %v (%d so far)", c.PID(), err, e.mapsRefused)
 		}
 		e.replyError(c, ipcmsg.CPGResJoin, cserr.InvalidParam)
 		return

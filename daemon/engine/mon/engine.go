@@ -141,7 +141,9 @@ func (e *Engine) Lib() []service.LibFunc { return nil }
 func (e *Engine) Exec() []service.ExecFunc { return nil }
 
 // LibInit is never called.
-func (e *Engine) LibInit(service.Conn) error { return errors.New("mon has no clients") }
+func (e *Engine) LibInit(service.Conn) error {
+	return errors.New("mon does not accept client connections")
+}
 
 // LibExit is never called.
 func (e *Engine) LibExit(service.Conn) {}

@@ -8,6 +8,6 @@ import (
 // Hand refuses while a load runs.
 func (e *Engine) Hand(s *handover.State, _ []service.Conn) {
 	if s.Saving() && e.started {
-		s.Later("a load is being made")
+		s.Later("a pload run is in progress")
 	}
 }

@@ -194,9 +194,9 @@ func (e *Engine) Heard(said []byte) {
 
 func (e *Engine) take(a ipcmsg.ProviderAnswer) {
 	if a.Quorate != e.quorate || e.reason == "" && a.Reason != "" {
-		have, why := "have no quorum", ""
+		have, why := "are not quorate", ""
 		if a.Quorate {
-			have = "have quorum"
+			have = "are quorate"
 		}
 		if a.Reason != "" {
 			why = ": " + a.Reason
@@ -244,7 +244,7 @@ func (e *Engine) due() {
 	// A timer may come a little early. Waiting for the rest would take as many turns as it takes the clock to move.
 	come := func(t clock.Instant) bool { return t != 0 && t.Sub(now) < time.Millisecond }
 	if come(e.silentAt) {
-		e.api.Log().Warningf("Quorum provider %s has not answered for %v: this node has no quorum", e.name, e.timeout())
+		e.api.Log().Warningf("Quorum provider %s has not responded for %v: this node is not quorate", e.name, e.timeout())
 		e.silentAt, e.silent, e.known = 0, true, false
 		e.first = e.about.Number + 1 // what it may say to the old questions is old too
 		e.tell(false)

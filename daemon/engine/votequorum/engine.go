@@ -254,7 +254,7 @@ func (e *Engine) add(id totem.NodeID) *node {
 	if len(e.nodes) >= maxNodes {
 		i := slices.IndexFunc(e.nodes, func(n *node) bool { return n.state == stateDead && n != e.us })
 		if i < 0 {
-			e.log.Critf("No room for the votes of node %d: %d nodes are known", id, len(e.nodes))
+			e.log.Critf("Ignoring the votes of node %d: the node table is full at %d entries", id, len(e.nodes))
 			return nil
 		}
 		delete(e.extra.told, e.nodes[i].id)

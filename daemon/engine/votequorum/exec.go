@@ -39,7 +39,7 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 	}
 	if id != from {
 		// No node speaks for another. A forged message could give this node a quorum device, and so stop a synchronisation.
-		e.log.Warningf("Discarding the votes of node %d as told by node %d", id, from)
+		e.log.Warningf("Discarding the votes of node %d: they were sent by node %d", id, from)
 		return
 	}
 	e.logFlags(m.Flags)

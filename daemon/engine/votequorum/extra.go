@@ -121,7 +121,7 @@ func (e *Engine) execExtraInfo(from totem.NodeID, msg []byte, foreign bool) {
 		return
 	}
 	if e.find(from) == nil {
-		e.log.Warningf("Discarding the extra info of node %d, which has not told its votes", from)
+		e.log.Warningf("Discarding the extra info of node %d: its votes have not been received", from)
 		return
 	}
 	// 3.2 sends an empty one with every device that goes, whatever it had.

@@ -36,7 +36,7 @@ func (e *Engine) Hand(s *handover.State, conns []service.Conn) {
 		}
 		cl := c.Data().(*client)
 		if s.Saving() && cl.library == libraryAsked {
-			s.Later("the library of a client is being looked at")
+			s.Later("the libvotequorum version of a client is being checked")
 		}
 		s.Value(fmt.Sprint(c.ID()), cl)
 		clients[c.ID()] = cl

@@ -39,7 +39,7 @@ func (e *Engine) extraEvent(cl *client, context uint64, event []byte) {
 		case cl.gone:
 		case !knows:
 			cl.library = libraryOld
-			e.log.Debugf("pid %d is not told extra info: its libvotequorum is older than 3.2", cl.conn.PID())
+			e.log.Debugf("not sending extra info to pid %d: its libvotequorum is older than 3.2", cl.conn.PID())
 		default:
 			cl.library = libraryKnows
 			for _, event := range held {

@@ -133,7 +133,7 @@ func (e *Engine) applyTimeout(seconds uint32) {
 		}
 		got, err := e.device.SetTimeout(seconds)
 		if err != nil || got != seconds {
-			e.api.Log().Warningf("Could not change the Watchdog timeout from %d to %d seconds: in force %d, %v",
+			e.api.Log().Warningf("Could not change the Watchdog timeout from %d to %d seconds: effective timeout %d, %v",
 				old, seconds, got, err)
 			if got == 0 {
 				return
@@ -212,7 +212,9 @@ func (e *Engine) Lib() []service.LibFunc { return nil }
 func (e *Engine) Exec() []service.ExecFunc { return nil }
 
 // LibInit is never called.
-func (e *Engine) LibInit(service.Conn) error { return errors.New("wd has no clients") }
+func (e *Engine) LibInit(service.Conn) error {
+	return errors.New("wd does not accept client connections")
+}
 
 // LibExit is never called.
 func (e *Engine) LibExit(service.Conn) {}

@@ -13,7 +13,7 @@ func (e *Engine) Hand(s *handover.State, _ []service.Conn) {
 	if s.Saving() && e.device != nil {
 		d, ok := e.device.(interface{ File() int })
 		if !ok {
-			s.Fail(errors.New("the watchdog cannot be passed on"))
+			s.Fail(errors.New("the watchdog device cannot be transferred to the new daemon"))
 			return
 		}
 		fd = d.File()
@@ -25,7 +25,7 @@ func (e *Engine) Hand(s *handover.State, _ []service.Conn) {
 	}
 	p, ok := e.platform.(interface{ Adopt(fd int) Device })
 	if !ok {
-		s.Fail(errors.New("a watchdog cannot be taken over"))
+		s.Fail(errors.New("the new daemon cannot adopt the watchdog device"))
 		return
 	}
 	e.device = p.Adopt(fd)

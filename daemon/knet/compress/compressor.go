@@ -35,7 +35,7 @@ type Compressor struct {
 // what they mean in the C libraries. Messages up to threshold stay as they are; 0 stands for 100.
 func NewCompressor(m Model, level, threshold int) (*Compressor, error) {
 	if threshold < 0 || threshold > MaxSize {
-		return nil, fmt.Errorf("%w: threshold %d, allowed are 0 to %d", ErrConfig, threshold, MaxSize)
+		return nil, fmt.Errorf("%w: threshold %d is outside the range 0 to %d", ErrConfig, threshold, MaxSize)
 	}
 	if threshold == 0 {
 		threshold = defaultThreshold
@@ -77,7 +77,7 @@ func NewCompressor(m Model, level, threshold int) (*Compressor, error) {
 			zstd.WithWindowSize(MaxSize), zstd.WithEncoderCRC(false), zstd.WithSingleSegment(true), zstd.WithLowerEncoderMem(true))
 		c.run = func(dst, src []byte) ([]byte, error) { return w.EncodeAll(src, dst), nil }
 	default:
-		return nil, fmt.Errorf("%w: nothing compresses with %s", ErrConfig, m)
+		return nil, fmt.Errorf("%w: compression with %s is not supported", ErrConfig, m)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrConfig, m, err)
@@ -113,7 +113,7 @@ func (c *Compressor) Compress(dst, src []byte) ([]byte, bool) {
 	return out, true
 }
 
-var errLonger = errors.New("does not get shorter")
+var errLonger = errors.New("data is incompressible")
 
 // block adapts the compressors of LZ4.
 func block(c interface {

@@ -29,17 +29,17 @@ var names = []string{"none", "zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "z
 
 // Errors of this package. ErrConfig is wrapped, the others are returned as they are.
 var (
-	ErrConfig  = errors.New("compression cannot be set up")
-	ErrModel   = errors.New("the compression model is unknown")
+	ErrConfig  = errors.New("invalid compression configuration")
+	ErrModel   = errors.New("unknown compression model")
 	ErrCorrupt = errors.New("the compressed message is corrupt")
-	ErrSize    = errors.New("the message has no or more than 65536 bytes")
+	ErrSize    = errors.New("the message is empty or larger than 65536 bytes")
 )
 
 // ParseModel reads the value of totem.knet_compression_model.
 func ParseModel(name string) (Model, error) {
 	i := slices.Index(names, name)
 	if i < 0 {
-		return None, fmt.Errorf("%w: model %q is unknown, allowed are %s", ErrConfig, name, strings.Join(names, ", "))
+		return None, fmt.Errorf("%w: unknown model %q: must be one of %s", ErrConfig, name, strings.Join(names, ", "))
 	}
 	return Model(i), nil
 }

@@ -21,9 +21,9 @@ const (
 
 // Reasons why Open refuses a datagram. Only ErrPadding proves that the sender has the key.
 var (
-	ErrLength  = errors.New("the length fits no sealed packet")
-	ErrMAC     = errors.New("the authentication code is wrong")
-	ErrPadding = errors.New("the padding is wrong")
+	ErrLength  = errors.New("invalid length for an encrypted packet")
+	ErrMAC     = errors.New("message authentication failed")
+	ErrPadding = errors.New("invalid padding")
 )
 
 // Box seals and opens packets with one configuration. One goroutine at a time may use it.

@@ -24,7 +24,7 @@ type Config struct {
 }
 
 // ErrConfig is wrapped by all errors of New.
-var ErrConfig = errors.New("encryption cannot be set up")
+var ErrConfig = errors.New("cannot set up encryption")
 
 // keySizes are the bytes of the private key that each cipher takes.
 var keySizes = map[string]int{
@@ -47,18 +47,18 @@ var hashes = map[string]func() hash.Hash{
 func New(c Config) (*Box, error) {
 	keySize, ok := keySizes[c.Cipher]
 	if !ok {
-		return nil, fmt.Errorf("%w: cipher %q is unknown, allowed are none, aes128, aes192, aes256", ErrConfig, c.Cipher)
+		return nil, fmt.Errorf("%w: unknown cipher %q: must be one of none, aes128, aes192, aes256", ErrConfig, c.Cipher)
 	}
 	newHash := hashes[c.Hash]
 	switch {
 	case newHash == nil && c.Hash != "none":
-		return nil, fmt.Errorf("%w: hash %q is unknown, allowed are none, md5, sha1, sha256, sha384, sha512", ErrConfig, c.Hash)
+		return nil, fmt.Errorf("%w: unknown hash %q: must be one of none, md5, sha1, sha256, sha384, sha512", ErrConfig, c.Hash)
 	case newHash == nil && keySize > 0:
 		return nil, fmt.Errorf("%w: cipher %s needs a hash", ErrConfig, c.Cipher)
 	case newHash == nil:
 		return nil, fmt.Errorf("%w: neither cipher nor hash is set", ErrConfig)
 	case len(c.Key) < MinKey || len(c.Key) > MaxKey:
-		return nil, fmt.Errorf("%w: the key has %d bytes, allowed are %d to %d", ErrConfig, len(c.Key), MinKey, MaxKey)
+		return nil, fmt.Errorf("%w: the key has %d bytes, but must have %d to %d", ErrConfig, len(c.Key), MinKey, MaxKey)
 	}
 	err := checkMAC(c.Hash, newHash)
 	if err == nil && keySize > 0 {

@@ -49,10 +49,10 @@ const MaxLinks = 8
 // Reasons to drop a packet.
 var (
 	ErrShort    = errors.New("packet too short")
-	ErrVersion  = errors.New("packet of another protocol version")
-	ErrType     = errors.New("packet of an unknown type")
-	ErrLink     = errors.New("packet names a link that cannot exist")
-	ErrFragment = errors.New("packet has impossible fragment numbers")
+	ErrVersion  = errors.New("unsupported protocol version")
+	ErrType     = errors.New("unknown packet type")
+	ErrLink     = errors.New("link number out of range")
+	ErrFragment = errors.New("invalid fragment numbers")
 	ErrField    = errors.New("packet has a field out of range")
 )
 

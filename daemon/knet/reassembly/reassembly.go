@@ -24,7 +24,7 @@ var (
 	// ErrIncomplete says that more fragments are to come.
 	ErrIncomplete = errors.New("incomplete")
 	// ErrFragments says that the fragments of a message do not fit each other. The message is lost.
-	ErrFragments = errors.New("fragments that do not fit each other")
+	ErrFragments = errors.New("inconsistent fragments")
 )
 
 // Pool has the buffers of fragmented messages, for all peers.

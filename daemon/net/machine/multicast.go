@@ -21,7 +21,7 @@ func setMulticast(fd int, m *net.Multicast, index int) error {
 		}
 		return nil
 	case !group.IsMulticast():
-		return fmt.Errorf("%v is no multicast address", m.Group)
+		return fmt.Errorf("%v is not a multicast address", m.Group)
 	case m.Join:
 		return join(fd, group, m.Local.Unmap(), index)
 	}
@@ -54,13 +54,13 @@ func setSource(fd int, v4 bool, m *net.Multicast, index int) error {
 		err = unix.SetsockoptInt(fd, unix.IPPROTO_IPV6, unix.IPV6_MULTICAST_IF, index)
 	}
 	if err != nil {
-		return fmt.Errorf("select the interface of multicasts: %w", err)
+		return fmt.Errorf("set the multicast interface: %w", err)
 	}
 	if err = setIP(fd, v4, unix.IP_MULTICAST_LOOP, unix.IPV6_MULTICAST_LOOP, 0); err != nil {
 		return fmt.Errorf("turn off multicast loop: %w", err)
 	}
 	if err = setIP(fd, v4, unix.IP_MULTICAST_TTL, unix.IPV6_MULTICAST_HOPS, m.TTL); err != nil {
-		return fmt.Errorf("set how far multicasts go: %w", err)
+		return fmt.Errorf("set the multicast TTL: %w", err)
 	}
 	return nil
 }

@@ -110,23 +110,23 @@ func setUp(fd int, v4 bool, o *net.Options) error {
 	}
 	if o.ReuseAddr {
 		if err := unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1); err != nil {
-			return fmt.Errorf("allow reuse of the address: %w", err)
+			return fmt.Errorf("set SO_REUSEADDR: %w", err)
 		}
 	}
 	if o.FreeBind {
 		// IP_FREEBIND applies to both families; IPV6_FREEBIND needs Linux 4.15.
 		if err := unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_FREEBIND, 1); err != nil {
-			return fmt.Errorf("allow an address that is not there yet: %w", err)
+			return fmt.Errorf("set IP_FREEBIND: %w", err)
 		}
 	}
 	if o.Whole {
 		if err := setIP(fd, v4, unix.IP_MTU_DISCOVER, unix.IPV6_MTU_DISCOVER, unix.IP_PMTUDISC_PROBE); err != nil {
-			return fmt.Errorf("forbid fragments: %w", err)
+			return fmt.Errorf("disable IP fragmentation: %w", err)
 		}
 	}
 	if o.Fault != nil {
 		if err := setIP(fd, v4, unix.IP_RECVERR, unix.IPV6_RECVERR, 1); err != nil {
-			return fmt.Errorf("ask for the reasons of losses: %w", err)
+			return fmt.Errorf("set IP_RECVERR: %w", err)
 		}
 	}
 	if o.Multicast != nil {

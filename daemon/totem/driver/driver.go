@@ -31,7 +31,7 @@ type RingHandler interface {
 
 // ErrStore is in the error that Config.Fatal is called with when the ring sequence number cannot be stored, and in that
 // of New when it cannot be loaded.
-var ErrStore = errors.New("ring id not stored")
+var ErrStore = errors.New("cannot access the stored ring id")
 
 // Config is what a driver is made of.
 type Config struct {

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrHandover says that a part of totem cannot be handed over.
-var ErrHandover = errors.New("this transport cannot be handed over")
+var ErrHandover = errors.New("this transport does not support live upgrade")
 
 // Hand saves the node's membership in the ring with all messages that are under way, between two turns of the loop. Restoring it takes
 // the place of Start.
@@ -23,7 +23,7 @@ func (d *Driver) Hand(s *handover.State) {
 		return
 	}
 	if s.Saving() && (d.stopped || d.machine.State() != srp.Operational) {
-		s.Later("the ring is being formed")
+		s.Later("a membership change is in progress")
 		return
 	}
 	d.flushEgress()

@@ -50,7 +50,7 @@ func (t *traced) Outputs() []srp.Output {
 		case srp.Multicast:
 			t.log.Tracef("Sending to all: %s", wire.Describe(o.Frame))
 		case srp.Deliver:
-			t.log.Tracef("Delivering %d bytes of node %d", len(o.Frame), o.From)
+			t.log.Tracef("Delivering %d bytes from node %d", len(o.Frame), o.From)
 		case srp.ConfigurationChange:
 			c := o.Configuration
 			t.log.Tracef("Delivering the %v configuration of ring %v: members %v, left %v, joined %v",

@@ -30,7 +30,7 @@ func TestFollowLog(t *testing.T) {
 	// The machine takes one at a time: each is still logged once.
 	r.handle.Receive([][]byte{cancel, []byte("x")})
 	want := []string{
-		"Received HOLD_CANCEL of ring 0.0 from node 3", "Received 1 bytes that are no frame: totem frame too short",
+		"Received HOLD_CANCEL of ring 0.0 from node 3", "Received invalid frame of 1 bytes: totem frame too short",
 		"Sending to all: HOLD_CANCEL of ring 0.0 from node 3", "Sending to all: HOLD_CANCEL of ring 0.0 from node 3",
 	}
 	if !slices.Equal(log, want) {

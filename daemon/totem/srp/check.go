@@ -14,12 +14,12 @@ func (m *Machine) invariants(assert func(ok bool, what string)) {
 		assert(m.delivered == m.aru, "the last delivered message is not the last one received in order")
 		assert(!m.aru.LT(m.lastReleased), "released more than was received")
 		assert(m.regular.head == m.lastReleased.Next(), "the head of the queue is not behind the last released message")
-		assert(m.memb.has(m.id), "this node is no member of its ring")
+		assert(m.memb.has(m.id), "this node is not a member of its ring")
 		assert(!m.oldSaved, "the old ring is still saved")
 	}
 	assert(m.state != Recovery || m.oldSaved, "no old ring in recovery")
-	assert(m.state != Gather || m.proc.has(m.id), "this node does not consider itself")
-	assert(len(m.outputs) == 0 || len(m.control) < 1<<24, "control frames pile up")
+	assert(m.state != Gather || m.proc.has(m.id), "this node is missing from its own proc set")
+	assert(len(m.outputs) == 0 || len(m.control) < 1<<24, "too many control frames are queued")
 	m.checkQueue(m.regular, assert)
 	m.checkQueue(m.recovery, assert)
 }

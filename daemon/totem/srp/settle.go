@@ -103,7 +103,7 @@ func (m *Machine) settle() {
 func (m *Machine) tellApart(a *earshot.Apart) {
 	if len(a.Shut) == 0 {
 		m.emit(Output{Kind: Unheard})
-		m.emit(Output{Kind: Notice, Text: "All nodes hear each other again."})
+		m.emit(Output{Kind: Notice, Text: "Partial partition resolved: all nodes receive traffic from each other again."})
 		return
 	}
 	var b strings.Builder
@@ -115,10 +115,10 @@ func (m *Machine) tellApart(a *earshot.Apart) {
 		if i > 0 {
 			b.WriteString(", ")
 		}
-		fmt.Fprintf(&b, "node %d does not hear node %d", p[0], p[1])
+		fmt.Fprintf(&b, "node %d receives no traffic from node %d", p[0], p[1])
 	}
 	m.emit(Output{Kind: Unheard, Text: b.String()})
-	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Not all nodes hear each other: %s. This one keeps to%s.", b.String(), list("", a.With))})
+	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Partial partition: %s. Restricting membership to%s.", b.String(), list("", a.With))})
 }
 
 // refuses reports whether a frame of another ring is to be ignored.

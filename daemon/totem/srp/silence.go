@@ -27,7 +27,7 @@ func (m *Machine) silence() {
 	if m.state != Operational || m.cfg.CRules {
 		return
 	}
-	m.log.Noticef("No token for %d ms: asking all members for a sign of life.", m.now.Sub(m.tokenAt).Milliseconds())
+	m.log.Noticef("No token for %d ms: probing all members.", m.now.Sub(m.tokenAt).Milliseconds())
 	m.emit(Output{Kind: CheckInterfaces})
 	m.enterGather(ReasonTokenLostOperational)
 	m.stats.OperationalTokenLost++
@@ -51,7 +51,7 @@ func (m *Machine) failSilent() bool {
 	if len(dead) == 0 {
 		return false
 	}
-	m.log.Noticef("No sign of life for %d ms:%s.", m.cfg.Silence.Milliseconds(), list("", dead))
+	m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.cfg.Silence.Milliseconds(), list("", dead))
 	m.failed.addAll(dead)
 	m.enterGather(ReasonConsensusTimeout)
 	return true

@@ -11,7 +11,7 @@ import (
 func Describe(frame []byte) string {
 	h, err := ParseHeader(frame)
 	if err != nil {
-		return fmt.Sprintf("%d bytes that are no frame: %v", len(frame), err)
+		return fmt.Sprintf("invalid frame of %d bytes: %v", len(frame), err)
 	}
 	var text string
 	switch h.Type {
@@ -38,12 +38,12 @@ func Describe(frame []byte) string {
 		if j.IsLeave() {
 			kind = "LEAVE"
 		}
-		text = fmt.Sprintf("%s from node %d: ring number %x, considers nodes %s, failed %s",
+		text = fmt.Sprintf("%s from node %d: ring seq %x, proc list %s, failed list %s",
 			kind, j.SystemFrom, j.RingSeq, nodeList(j.Proc), nodeList(j.Failed))
 	case TypeCommitToken:
 		var c CommitToken
 		err = c.Parse(frame)
-		text = fmt.Sprintf("commit token %v of ring %v from node %d: members %s, %d of them have filled it in",
+		text = fmt.Sprintf("commit token %v of ring %v from node %d: members %s, memb_index %d",
 			c.TokenSeq, c.Ring, c.NodeID, nodeList(c.Addrs), c.MembIndex)
 	case TypeHoldCancel:
 		var c HoldCancel
@@ -51,22 +51,22 @@ func Describe(frame []byte) string {
 		text = fmt.Sprintf("HOLD_CANCEL of ring %v from node %d", c.Ring, c.NodeID)
 	}
 	if err != nil {
-		return fmt.Sprintf("%v of %d bytes that is malformed: %v", h.Type, len(frame), err)
+		return fmt.Sprintf("malformed %v of %d bytes: %v", h.Type, len(frame), err)
 	}
 	return text
 }
 
 func (t *Token) describe() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "token %v of ring %v from node %d: last message %v, all received up to %v",
+	fmt.Fprintf(&b, "token %v of ring %v from node %d: seq %v, aru %v",
 		t.TokenSeq, t.Ring, t.NodeID, t.Seq, t.ARU)
 	if t.ARUAddr != 0 {
-		fmt.Fprintf(&b, " by node %d", t.ARUAddr)
+		fmt.Fprintf(&b, " set by node %d", t.ARUAddr)
 	}
-	fmt.Fprintf(&b, ", %d sent in this rotation, %d waiting", t.FCC, t.Backlog)
+	fmt.Fprintf(&b, ", fcc %d, backlog %d", t.FCC, t.Backlog)
 	for i, r := range t.RTR {
 		if i == 0 {
-			b.WriteString(", wanted again:")
+			b.WriteString(", retransmit requests:")
 		}
 		fmt.Fprintf(&b, " %v", r.Seq)
 	}

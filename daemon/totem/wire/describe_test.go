@@ -16,16 +16,15 @@ func TestDescribe(t *testing.T) {
 		m    message
 		want string
 	}{
-		{&token, "token 5 of ring 1.1c from node 2: last message 9, all received up to 7 by node 3, 2 sent in this rotation, " +
-			"4 waiting, wanted again: 8 9"},
+		{&token, "token 5 of ring 1.1c from node 2: seq 9, aru 7 set by node 3, fcc 2, backlog 4, retransmit requests: 8 9"},
 		{&Mcast{Header: from, SystemFrom: 2, Seq: seq.New(16), Ring: ring, Payload: make([]byte, 5)},
 			"message 10 of ring 1.1c from node 2, 5 bytes"},
 		{&MergeDetect{Header: from, SystemFrom: 2, Ring: ring}, "MERGE_DETECT of ring 1.1c from node 2"},
 		{&Join{Header: from, SystemFrom: 2, RingSeq: 28, Proc: []totem.NodeID{1, 2, 3}, Failed: []totem.NodeID{3}},
-			"JOIN from node 2: ring number 1c, considers nodes 1 2 3, failed 3"},
-		{&Join{SystemFrom: 2, RingSeq: 28, Failed: []totem.NodeID{2}}, "LEAVE from node 2: ring number 1c, considers nodes none, failed 2"},
+			"JOIN from node 2: ring seq 1c, proc list 1 2 3, failed list 3"},
+		{&Join{SystemFrom: 2, RingSeq: 28, Failed: []totem.NodeID{2}}, "LEAVE from node 2: ring seq 1c, proc list none, failed list 2"},
 		{&CommitToken{Header: from, TokenSeq: seq.New(1), Ring: ring, MembIndex: 1, Addrs: []totem.NodeID{1, 2}, Members: make([]CommitMember, 2)},
-			"commit token 1 of ring 1.1c from node 2: members 1 2, 1 of them have filled it in"},
+			"commit token 1 of ring 1.1c from node 2: members 1 2, memb_index 1"},
 		{&HoldCancel{Header: from, Ring: ring}, "HOLD_CANCEL of ring 1.1c from node 2"},
 	} {
 		frame := tc.m.Append(nil)

@@ -169,5 +169,5 @@ func PeerHint(frame []byte) string {
 	case frame[0] <= 5:
 		return "unencrypted Corosync 2.0/2.1/1.x/OpenAIS"
 	}
-	return "unknown or an encrypted peer"
+	return "an unknown or encrypted peer"
 }

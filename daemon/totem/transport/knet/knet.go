@@ -18,10 +18,10 @@ import (
 const defaultPort = 5405
 
 // ErrNodeID says that a node has an id that does not fit into a packet.
-var ErrNodeID = errors.New("with transport knet a node id is 1 to 65535")
+var ErrNodeID = errors.New("the knet transport requires node ids from 1 to 65535")
 
 // ErrCarrier says that a link asks for SCTP, which libknet has given up too.
-var ErrCarrier = errors.New("links run over UDP only")
+var ErrCarrier = errors.New("only UDP links are supported")
 
 // Transport implements transport.Transport.
 type Transport struct {
@@ -114,7 +114,7 @@ func settings(s *transport.Settings) (knet.Settings, error) {
 			continue
 		}
 		if l.Carrier != "" && l.Carrier != "udp" {
-			return k, fmt.Errorf("totem.interface.%d.knet_transport is %q, allowed is udp: %w", i, l.Carrier, ErrCarrier)
+			return k, fmt.Errorf("totem.interface.%d.knet_transport is %q, but must be udp: %w", i, l.Carrier, ErrCarrier)
 		}
 		port := l.Port
 		if port == 0 {

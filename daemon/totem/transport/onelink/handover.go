@@ -15,7 +15,7 @@ func (b *Base) Hand(s *handover.State, h transport.Handler) {
 	s.Value("rejected bytes", &b.rejectedBytes)
 	if s.Saving() {
 		if !b.binding.reported {
-			s.Later("the interface has not been found yet")
+			s.Later("the network interface has not been detected yet")
 		}
 		return
 	}

@@ -70,7 +70,8 @@ func (b *Base) misnamed(from netip.Addr, frame []byte) bool {
 		return false
 	case !b.wrong[from]:
 		b.wrong[from] = true
-		b.Log.Warningf("%s says that it is node %d, but the nodelist has it as node %d. It is ignored. Compare the files of both.", from, h.NodeID, id)
+		b.Log.Warningf("Ignoring packets from %s: it identifies as node %d, but the nodelist has it as node %d. "+
+			"Compare corosync.conf on both nodes.", from, h.NodeID, id)
 	}
 	return true
 }

@@ -56,7 +56,7 @@ func groupOf(l *transport.LinkSettings) (netip.Addr, error) {
 	case l.Broadcast:
 		return netip.AddrFrom4([4]byte{255, 255, 255, 255}), nil
 	case !group.IsMulticast():
-		return group, fmt.Errorf("udp: %v is no multicast address", l.Group)
+		return group, fmt.Errorf("udp: %v is not a multicast address", l.Group)
 	case group.Is4() != bind4:
 		return group, fmt.Errorf("udp: multicast address %v and local address %v are of different families", l.Group, l.Bind)
 	}
