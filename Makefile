@@ -52,7 +52,7 @@ build-go:
 	@mkdir -p $(BUILDDIR)
 	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS) $(LAB))
 
-check: ## the quick tests, without root: go vet, the rules of tests/arch, compatibility, the tests beside the code, 100 simulated clusters
+check: ## quick tests, no root needed: go vet, import rules, compatibility, unit tests, 100 simulated clusters
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests -short $$($(GO) list ./... | grep -v /tests/) ./tests/arch ./tests/compat ./tests/history ./tests/runtests
 	SEEDS=$(or $(SEEDS),100) $(GO) test -count=1 -run 'TestSim$$' ./tests/sim
@@ -72,7 +72,7 @@ compat-baseline: modules ## record the public interfaces of a new release: RELEA
 	commit=$$(git rev-parse --verify --short=7 '$(RELEASE)^{commit}') && \
 	  $(GO) test -count=1 -v -run '^TestBaselines$$' ./tests/compat -record $$commit
 
-test: modules ## go vet, then every test; names at the end what was skipped and why
+test: modules ## go vet and all tests; ends with a list of skipped tests and the reasons
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
@@ -99,45 +99,45 @@ fuzz: ## each fuzz target for FUZZTIME (default 10s)
 	    $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p || exit 1; \
 	  done; done
 
-sim: ## simulated clusters: SEEDS=n of them from FIRST on, or with its log SEED=x or PLAN=file (LOG=debug: what the daemons log too; PARTIAL=1: networks that stay partial for minutes; GUARDIANS=1: daemons with guardians; ADMIN=1: configuration changes; REPLACE=1: live upgrades)
+sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -v -run 'TestSim$$' ./tests/sim
 
 sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 	@for mode in '' $(SIM_MODES:%=%=1); do $(MAKE) sim $$mode SEEDS=$(or $(SEEDS),5000) || exit 1; done
 
-chaos: ## faults of all kinds on real rings of ours, the C daemon and both: DURATION=1h of them in all, SEED=x to repeat a ring
+chaos: ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
 	COROSYNC_CHAOS=$(DURATION) COROSYNC_CHAOS_SEED=$(SEED) $(GO) test -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns
 
 soak: ## replicated services under overlapping faults, checked for linearizability: five clusters in parallel for DURATION, SEED=x to repeat
 	COROSYNC_SOAK=$(DURATION) $(GO) test -count=1 -timeout 0 -parallel 5 -v -run 'TestLinearizable$$' ./tests/replication
 
-sim-mutants: ## deliberately broken daemons, each of which the simulation must find out; names any that survives (MUTANTS=name,name: only those)
+sim-mutants: ## mutation testing: the simulation must detect each injected bug; lists the survivors (MUTANTS=name,name: only those)
 	MUTANTS="$(or $(MUTANTS),all)" $(GO) test -count=1 -timeout 0 -v -run 'TestMutants$$|TestCodeMutants$$' ./tests/sim
 
 netns: ## real daemons in network namespaces (root or user namespaces)
 	$(GO) run ./tests/runtests ./tests/netns
 
-interop: ## with Debian's corosync, its clients, Pacemaker, qdevice
+interop: ## interoperability with Debian's corosync, its clients, Pacemaker and qdevice
 	$(GO) run ./tests/runtests ./tests/interop
 
 bench: modules ## beside the C daemon, etcd and the latest release in one run, ratios; then the Go benchmarks of the packages
 	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./libcorosync-go/...
 	@if [ -d tests/bench ]; then echo "COROSYNC_BENCH=1 $(GO) test -count=1 -v ./tests/bench"; COROSYNC_BENCH=1 $(GO) test -count=1 -v -timeout 1h ./tests/bench; fi
 
-lint: ## gofmt, go vet, the rules of tests/arch, golangci-lint on new files
+lint: ## gofmt, go vet, import rules, golangci-lint on new files
 	@out=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$out" ]; then echo "not gofmt-ed:" $$out; exit 1; fi
 	$(GO) vet ./...
 	$(GO) test -count=1 ./tests/arch
 	GO=$(GO) .ci/lint-new-files
 
-pkgconfig: ## the files that tell compilers of programs where headers and libraries are
+pkgconfig: ## generate the pkg-config files
 	@mkdir -p $(BUILDDIR)
 	@for l in corosync $(CLIENT_LIBS); do f=lib$$l.pc; in=library; \
 	  case $$l in corosync) f=corosync.pc; in=corosync;; Sa*) in=openais;; esac; \
 	  sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@INCLUDEDIR@|$(patsubst $(PREFIX)/%,$${prefix}/%,$(INCLUDEDIR))|; s|@VERSION@|$(API_VERSION)|'"; \
 	  s|@NAME@|$$l|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
 
-install: build pkgconfig install-libs ## into DESTDIR, honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR
+install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(BINDIR) $(DESTDIR)$(MANDIR)/man5 $(DESTDIR)$(MANDIR)/man7 $(DESTDIR)$(MANDIR)/man8
 	$(INSTALL) -d $(DESTDIR)$(SYSCONFDIR)/corosync/uidgid.d $(DESTDIR)$(SYSTEMDDIR)
 	$(INSTALL) -d $(DESTDIR)$(LOCALSTATEDIR)/lib/corosync $(DESTDIR)$(LOCALSTATEDIR)/log/corosync
@@ -165,15 +165,15 @@ install: build pkgconfig install-libs ## into DESTDIR, honours PREFIX LIBDIR SYS
 	$(INSTALL) -d $(DESTDIR)$(MANDIR)/man3
 	$(INSTALL) -m 0644 $(BUILDDIR)/man3/*.3 $(DESTDIR)$(MANDIR)/man3/
 
-demo: build ## a cluster of three on this machine, shown in half a minute; root is not needed (DEMOFLAGS=-cluster: never fall back to one node)
+demo: build ## run a three-node cluster on this machine for half a minute; no root needed (DEMOFLAGS=-cluster: never fall back to one node)
 	$(GO) build -trimpath -o $(BUILDDIR)/demo ./tests/demo
 	$(BUILDDIR)/demo -bin $(BUILDDIR) $(DEMOFLAGS)
 
-package: ## debs, rpms, and repositories of both for apt and dnf, in dist/ (ARCH="amd64 arm64": for both; GPG_KEY=name: signed)
+package: ## build debs, rpms and apt and dnf repositories in dist/ (ARCH="amd64 arm64": both architectures; GPG_KEY=name: sign them)
 	packaging/packages all
 
 clean: ## remove build/ and dist/
 	rm -rf $(BUILDDIR) dist
 
-help: ## this list
+help: ## print this list
 	@sed -n 's/^\([a-z-]*\):[^#]*## \(.*\)/  \1\t\2/p' $(MAKEFILE_LIST) | expand -t 18

@@ -28,7 +28,7 @@ var ErrLost = errors.New("the assignments are lost")
 // lostError also matches ErrNotRunning, which Run has always returned when the service exits.
 type lostError struct{}
 
-func (lostError) Error() string   { return "the lease has expired, or the service has ended" }
+func (lostError) Error() string   { return "the lease expired or the service exited" }
 func (lostError) Unwrap() []error { return []error{ErrLost, ErrNotRunning, cserr.Library} }
 
 // NameEnv is the environment variable with the name of a component that the service has started.
@@ -56,7 +56,7 @@ const (
 
 var reasons = ais.Reasons(call.Reasons{
 	cserr.InvalidParam: "amf.conf has no such component on this node",
-	cserr.Exist:        "another program is this component",
+	cserr.Exist:        "another process is registered as this component",
 	cserr.NotExist:     "amf.conf has no such health check",
 })
 
@@ -123,7 +123,7 @@ type Component struct {
 // matches [ErrNotRunning].
 func (p Component) Run(ctx context.Context) error {
 	if p.Name = cmp.Or(p.Name, os.Getenv(NameEnv)); p.Name == "" {
-		return errors.New("amf: a component needs a name: it is in " + NameEnv + " if the service starts the program")
+		return errors.New("amf: missing component name; the service passes it in " + NameEnv + " to the processes it starts")
 	}
 	c, err := ais.Dial(ctx, ais.Service{Name: "amf", Number: 17})
 	if err != nil {
@@ -238,7 +238,7 @@ func (s *session) event(ctx context.Context, e ais.Answer) error {
 	if errors.Is(refused, cserr.InvalidParam) {
 		return nil // it was too late, and the program is about to be killed
 	}
-	return call.Failed(refused, reasons, "amf: answer the service")
+	return call.Failed(refused, reasons, "amf: send response")
 }
 
 // accept fetches the token of an assignment, and makes sure that there is a lease.

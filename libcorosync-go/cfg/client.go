@@ -84,7 +84,7 @@ func (c *Client) RingStatus(ctx context.Context) ([]Interface, error) {
 		err = r.Error.Err()
 	}
 	if err != nil {
-		return nil, call.Failed(err, nil, "cfg: status of the links")
+		return nil, call.Failed(err, nil, "cfg: get link status")
 	}
 	return r.Interfaces, nil
 }
@@ -92,7 +92,7 @@ func (c *Client) RingStatus(ctx context.Context) ([]Interface, error) {
 // RingReenable was the repair of a redundant ring; daemons of 3.x answer
 // [cserr.NotSupported].
 func (c *Client) RingReenable(ctx context.Context) error {
-	return c.status(ctx, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqRingReenable), nil, "enable rings again")
+	return c.status(ctx, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqRingReenable), nil, "re-enable rings")
 }
 
 // NodeStatus tells how this daemon sees a node and its links; 0 is no node here. An
@@ -105,7 +105,7 @@ func (c *Client) NodeStatus(ctx context.Context, node uint32) (NodeStatus, error
 		err = s.Error.Err()
 	}
 	if err != nil {
-		return NodeStatus{}, call.Failed(err, call.Reasons{cserr.FailedOperation: "there is no such node"}, "cfg: status of node %d", node)
+		return NodeStatus{}, call.Failed(err, call.Reasons{cserr.FailedOperation: "no such node"}, "cfg: get status of node %d", node)
 	}
 	return s, nil
 }
@@ -119,16 +119,16 @@ func (c *Client) KillNode(ctx context.Context, node uint32, reason string) error
 		err = call.Status(ctx, c.conn, ipcmsg.CfgKillNodeRequest{NodeID: node, Reason: []byte(reason)}.Append(nil))
 	}
 	return call.Failed(err, call.Reasons{
-		cserr.NameTooLong: "the reason is too long", cserr.NotExist: "it is not in the cluster",
-	}, "cfg: end the daemon of node %d", node)
+		cserr.NameTooLong: "the reason is too long", cserr.NotExist: "not a cluster member",
+	}, "cfg: kill node %d", node)
 }
 
 // TryShutdown stops the local daemon. [cserr.Busy]: a tracker refused, or did
 // not answer in time; [cserr.Exist]: another request is under way.
 func (c *Client) TryShutdown(ctx context.Context, flags ShutdownFlags) error {
 	return c.status(ctx, ipcmsg.CfgWordRequest{ID: ipcmsg.CfgReqTryShutdown, Value: uint32(flags)}.Append(nil), call.Reasons{
-		cserr.Busy: "a program refused, or did not answer in time", cserr.Exist: "another request is under way",
-	}, "stop the daemon")
+		cserr.Busy: "a client vetoed the shutdown or did not respond in time", cserr.Exist: "another shutdown request is in progress",
+	}, "shut down")
 }
 
 // ReplyToShutdown answers the question of the callback. Like the C library it
@@ -140,7 +140,7 @@ func (c *Client) ReplyToShutdown(ctx context.Context, yes bool) error {
 	}
 	request := ipcmsg.CfgWordRequest{ID: ipcmsg.CfgReqReplyToShutdown, Value: value}.Append(nil)
 	_, err := call.Do(ctx, c.conn, request, ipcmsg.ParseResponseHeader)
-	return call.Failed(err, nil, "cfg: answer whether the daemon may stop")
+	return call.Failed(err, nil, "cfg: reply to shutdown request")
 }
 
 // NodeAddrs returns the addresses of a node, one per link; 0 is the local node.
@@ -151,7 +151,7 @@ func (c *Client) NodeAddrs(ctx context.Context, node uint32) ([]netip.Addr, erro
 	if err == nil {
 		err = r.Error.Err()
 	}
-	return r.Addrs, call.Failed(err, call.Reasons{cserr.NotExist: "there is no such node"}, "cfg: addresses of node %d", node)
+	return r.Addrs, call.Failed(err, call.Reasons{cserr.NotExist: "no such node"}, "cfg: get addresses of node %d", node)
 }
 
 // LocalNode returns the id of the local node.
@@ -160,7 +160,7 @@ func (c *Client) LocalNode(ctx context.Context) (uint32, error) {
 	if err == nil {
 		err = r.Error.Err()
 	}
-	return r.NodeID, call.Failed(err, nil, "cfg: id of the local node")
+	return r.NodeID, call.Failed(err, nil, "cfg: get local node ID")
 }
 
 // Reload makes all nodes read their configuration again and returns the result
@@ -172,7 +172,7 @@ func (c *Client) Reload(ctx context.Context) error {
 
 // ReopenLogFiles makes the local daemon open its log files again.
 func (c *Client) ReopenLogFiles(ctx context.Context) error {
-	return c.status(ctx, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqReopenLogFiles), nil, "open the log files again")
+	return c.status(ctx, ipcmsg.AppendRequest(nil, ipcmsg.CfgReqReopenLogFiles), nil, "reopen log files")
 }
 
 // TrackStart has the daemon call Shutdown of [Options], through Run or Dispatch,
@@ -189,12 +189,12 @@ func (c *Client) TrackStart(ctx context.Context, flags uint8) error {
 		}
 		return c.stopTracking(ctx)
 	})
-	return call.Failed(err, nil, "cfg: have a say in shutdowns")
+	return call.Failed(err, nil, "cfg: track shutdown requests")
 }
 
 // TrackStop ends that, even if ctx has ended.
 func (c *Client) TrackStop(ctx context.Context) error {
-	return call.Failed(c.tracking.Release(ctx, c.stopTracking), nil, "cfg: have no say in shutdowns")
+	return call.Failed(c.tracking.Release(ctx, c.stopTracking), nil, "cfg: stop tracking shutdown requests")
 }
 
 func (c *Client) stopTracking(ctx context.Context) error {

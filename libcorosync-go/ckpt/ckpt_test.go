@@ -56,7 +56,7 @@ func TestServiceThatDoesNotRun(t *testing.T) {
 	ctx, _ := onenode.Dial(t, ckpt.Dial)
 	_, err := evt.Dial(ctx)
 	want(t, err, cserr.NotSupported)
-	if text := "evt: connect: the service does not run on this node: corosync-cfgtool --load openais_evt starts it"; err.Error() != text {
+	if text := "evt: connect: the service is not running on this node: corosync-cfgtool --load openais_evt starts it"; err.Error() != text {
 		t.Errorf("%v\n%s", err, text)
 	}
 }
@@ -65,7 +65,7 @@ func TestLifeOfCheckpoint(t *testing.T) {
 	ctx, client := onenode.Dial(t, ckpt.Dial)
 	_, err := client.Open(ctx, "none")
 	want(t, err, cserr.NotExist)
-	if err.Error() != `ckpt: open "none": there is none` {
+	if err.Error() != `ckpt: open "none": does not exist` {
 		t.Error(err)
 	}
 	_, err = client.Open(ctx, strings.Repeat("n", 257))

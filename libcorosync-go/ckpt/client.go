@@ -17,7 +17,7 @@ import (
 var ErrNotRunning = conn.ErrNotRunning
 
 // ErrChanged says that somebody else has changed a section.
-var ErrChanged = errors.New("somebody else has changed it")
+var ErrChanged = errors.New("modified by another client")
 
 // Forever is the retention of a checkpoint that stays until it is unlinked.
 const Forever time.Duration = math.MaxInt64
@@ -45,10 +45,10 @@ const (
 type Client struct{ c *ais.Client }
 
 var reasons = ais.Reasons(call.Reasons{
-	cserr.NotExist:     "there is none",
-	cserr.Exist:        "it exists with other attributes",
-	cserr.NoSpace:      "the checkpoint has as many sections as it may have",
-	cserr.InvalidParam: "it does not fit into the checkpoint, or is no argument for it",
+	cserr.NotExist:     "does not exist",
+	cserr.Exist:        "already exists with different attributes",
+	cserr.NoSpace:      "the checkpoint has reached its section limit",
+	cserr.InvalidParam: "invalid argument, or the data exceeds the checkpoint's limits",
 	cserr.BadOperation: "the checkpoint has been unlinked",
 })
 
@@ -156,7 +156,7 @@ type Status struct {
 func (c *Checkpoint) Status(ctx context.Context) (Status, error) {
 	a, err := c.c.c.Do(ctx, ais.New(reqStatus, 288).Name(16, c.name).Uint32(280, c.id))
 	if err != nil {
-		return Status{}, call.Failed(err, reasons, "ckpt: ask about %q", c.name)
+		return Status{}, call.Failed(err, reasons, "ckpt: get status of %q", c.name)
 	}
 	return Status{Attributes{
 		Retention: time.Duration(a.Uint64(40)), Sections: int(a.Uint32(48)), SectionBytes: int(a.Uint64(56)), Loose: a.Uint32(24) != flagAll,
@@ -195,7 +195,7 @@ func (c *Checkpoint) create(ctx context.Context, section string, data []byte) (s
 // Add creates a section with a name that nobody has used, and returns the name.
 func (c *Checkpoint) Add(ctx context.Context, data []byte) (section string, err error) {
 	section, err = c.create(ctx, "", data)
-	return section, c.failed(err, "add a section", section)
+	return section, c.failed(err, "create section", section)
 }
 
 // WriteAt writes a part of a section, which grows if need be. [cserr.NotExist]: there is no such section.

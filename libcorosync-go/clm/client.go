@@ -31,7 +31,7 @@ const (
 	listItem = 384
 )
 
-var reasons = ais.Reasons(call.Reasons{cserr.NotExist: "it is no member"})
+var reasons = ais.Reasons(call.Reasons{cserr.NotExist: "not a cluster member"})
 
 // Node is a member.
 type Node struct {
@@ -77,14 +77,14 @@ func (c *Client) Close() error { return c.c.Close() }
 // View returns the present one.
 func (c *Client) View(ctx context.Context) (View, error) {
 	a, err := c.c.Do(ctx, ais.New(reqTrack, 32).Uint32(16, current))
-	return view(a), call.Failed(err, reasons, "clm: ask for the members")
+	return view(a), call.Failed(err, reasons, "clm: get members")
 }
 
 // Node returns a member by its id. [cserr.NotExist]: it is none.
 func (c *Client) Node(ctx context.Context, id uint32) (Node, error) {
 	a, err := c.c.Do(ctx, ais.New(reqNode, 32).Uint32(24, id))
 	if err != nil {
-		return Node{}, call.Failed(err, reasons, "clm: ask for node %d", id)
+		return Node{}, call.Failed(err, reasons, "clm: get node %d", id)
 	}
 	return node(a, 32), nil
 }
@@ -109,7 +109,7 @@ func (c *Client) Track(ctx context.Context, f func(View)) error {
 		_, err := c.c.Do(ctx, ais.New(reqTrackStop, 24))
 		return err
 	})
-	return call.Failed(err, reasons, "clm: ask for changes of the membership")
+	return call.Failed(err, reasons, "clm: track membership")
 }
 
 func (c *Client) setCallback(f func(View)) (previous func(View)) {

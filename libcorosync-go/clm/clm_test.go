@@ -30,7 +30,7 @@ func Test(t *testing.T) {
 	if err != nil || n != v.Members[0] || n.Name != "127.0.0.1" || n.Since == 0 || n.Since > v.Number || time.Since(n.Boot) < 0 {
 		t.Errorf("%+v %v, want %+v", n, err, v.Members[0])
 	}
-	if _, err := c.Node(ctx, 7); !errors.Is(err, cserr.NotExist) || err.Error() != "clm: ask for node 7: it is no member" {
+	if _, err := c.Node(ctx, 7); !errors.Is(err, cserr.NotExist) || err.Error() != "clm: get node 7: not a cluster member" {
 		t.Error(err)
 	}
 }

@@ -46,10 +46,10 @@ type Client struct {
 
 // reasons are what result codes mean for keys.
 var reasons = call.Reasons{
-	cserr.NotExist:     "there is no such key",
+	cserr.NotExist:     "no such key",
 	cserr.Access:       "the key is read-only",
-	cserr.NameTooLong:  fmt.Sprintf("the name of a key is 3 to %d characters out of a-zA-Z0-9._-/:", ipcmsg.CmapNameMax),
-	cserr.InvalidParam: "the value does not fit the type",
+	cserr.NameTooLong:  fmt.Sprintf("a key name must be 3 to %d characters from a-zA-Z0-9._-/:", ipcmsg.CmapNameMax),
+	cserr.InvalidParam: "the value does not match the type",
 }
 
 // Dial connects to the daemon of this node. [ErrNotRunning]: there is none;
@@ -68,7 +68,7 @@ func New(ctx context.Context, c *conn.Conn, o Options) (*Client, error) {
 	err := call.Status(ctx, c, ipcmsg.CmapSetCurrentMapRequest{Map: int32(o.Map)}.Append(nil))
 	if err != nil {
 		c.Close()
-		return nil, call.Failed(err, call.Reasons{cserr.NotExist: "there is no such map"}, "cmap: select map %d", o.Map)
+		return nil, call.Failed(err, call.Reasons{cserr.NotExist: "no such map"}, "cmap: select map %d", o.Map)
 	}
 	return &Client{conn: c, tracks: make(map[uint64]*Track)}, nil
 }
@@ -236,7 +236,7 @@ func (it *Iterator) Next(ctx context.Context) (Entry, error) {
 // Close frees the iteration in the daemon, even if ctx has ended.
 func (it *Iterator) Close(ctx context.Context) error {
 	err := it.c.release(ctx, ipcmsg.CmapReqIterFinalize, it.handle)
-	return call.Failed(err, nil, "cmap: close a list of keys")
+	return call.Failed(err, nil, "cmap: close iterator")
 }
 
 // All lists the keys that begin with prefix, in byte order:
@@ -300,7 +300,7 @@ func (c *Client) Track(ctx context.Context, key string, mask Event, notify func(
 		return nil, call.Failed(err, reasons, "cmap: watch %q", key)
 	}
 	if notify == nil {
-		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "without a function to call"}, "cmap: watch %q", key)
+		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "nil callback"}, "cmap: watch %q", key)
 	}
 	// An event may overtake the response, so the tracker is known before.
 	c.mu.Lock()
@@ -333,7 +333,7 @@ func (t *Track) Delete(ctx context.Context) error {
 	handle := t.handle
 	t.c.mu.Unlock()
 	t.c.forget(t)
-	return call.Failed(t.c.release(ctx, ipcmsg.CmapReqTrackDelete, handle), nil, "cmap: end a watch")
+	return call.Failed(t.c.release(ctx, ipcmsg.CmapReqTrackDelete, handle), nil, "cmap: stop watching")
 }
 
 // Run calls back for events until ctx ends, whose error it then returns, or until

@@ -248,8 +248,8 @@ func TestErrorsNameTheKey(t *testing.T) {
 		err, is error
 		text    string
 	}{
-		{wrongType, cserr.InvalidParam, `cmap: get "app.size": it is of type u32, not str`},
-		{missing, cserr.NotExist, `cmap: get "app.colour": there is no such key`},
+		{wrongType, cserr.InvalidParam, `cmap: get "app.size": type is u32, want str`},
+		{missing, cserr.NotExist, `cmap: get "app.colour": no such key`},
 		{c.Delete(ctx, "app.size"), ErrNotRunning, `cmap: delete "app.size": the daemon is not running`},
 		{c.Run(ctx), ErrNotRunning, "cmap: wait for events: the daemon is not running"},
 	} {

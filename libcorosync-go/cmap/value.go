@@ -87,9 +87,9 @@ func Of[T Scalar](v T) Value {
 // otherType says why a value is not taken for one of the type want.
 func otherType(got, want Type) call.Reasons {
 	if got == 0 {
-		return call.Reasons{cserr.InvalidParam: fmt.Sprintf("there is none, where %s was expected", want)}
+		return call.Reasons{cserr.InvalidParam: fmt.Sprintf("no value, want %s", want)}
 	}
-	return call.Reasons{cserr.InvalidParam: fmt.Sprintf("it is of type %s, not %s", got, want)}
+	return call.Reasons{cserr.InvalidParam: fmt.Sprintf("type is %s, want %s", got, want)}
 }
 
 // As returns the scalar in v, or [cserr.InvalidParam] if v is of another type.

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNotRunning says that the service does not run on this node.
-var ErrNotRunning = errors.New("the service does not run on this node")
+var ErrNotRunning = errors.New("the service is not running on this node")
 
 // Options of Dial.
 type Options struct {

@@ -69,9 +69,9 @@ func (s *Server) reportHealth() {
 	s.problem = problem
 	s.notices.Status(problem)
 	if problem != "" {
-		s.notices.Warningf("%s. If that state is gone for good, run: corosync-cfgtool --force-primary %s", problem, s.Name)
+		s.notices.Warningf("%s. If that state is permanently lost, run: corosync-cfgtool --force-primary %s", problem, s.Name)
 	} else if s.Current() {
-		s.notices.Noticef("the wait is over")
+		s.notices.Noticef("no longer waiting; serving requests")
 	}
 }
 

@@ -88,7 +88,7 @@ func (l *lease) Superseded() { l.revoke() }
 // check ends a lease that has lapsed.
 func (l *lease) check() {
 	if l.end != 0 && bootTime() >= l.end {
-		l.server.notices.Warningf("the lease of this node has lapsed, so its clients lose what they own")
+		l.server.notices.Warningf("this node's lease expired; its clients lose what they hold")
 		l.revoke()
 	}
 }

@@ -91,7 +91,7 @@ func (s *Server) force(conn *net.UnixConn) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.refusal(); err == nil {
-		return errors.New("it is not waiting for a node")
+		return errors.New("the service is not waiting for a node")
 	} else if !errors.Is(err, ErrWaiting) {
 		return err
 	}

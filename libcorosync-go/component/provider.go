@@ -84,7 +84,7 @@ func (p *QuorumProvider) run(ctx context.Context, line net.Conn) error {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("quorum provider: the daemon has ended: %w", err)
+			return fmt.Errorf("quorum provider: lost the connection to the daemon: %w", err)
 		}
 		if !ready {
 			_, _ = sd.SdNotify(false, sd.SdNotifyReady+"\nX_VERSION="+p.Version)

@@ -183,8 +183,12 @@ func (s *Server) run(ctx context.Context) error {
 	}
 	background.Go(func() { s.monitor(life) })
 	go s.followSettings(life, config)
-	go func() { end(fmt.Errorf("component %s: the daemon has ended: %w", s.Name, group.Run(life))) }()
-	go func() { end(fmt.Errorf("component %s: the daemon has ended: %w", s.Name, votes.Run(life))) }()
+	go func() {
+		end(fmt.Errorf("component %s: lost the connection to the daemon: %w", s.Name, group.Run(life)))
+	}()
+	go func() {
+		end(fmt.Errorf("component %s: lost the connection to the daemon: %w", s.Name, votes.Run(life)))
+	}()
 	if err := errors.Join(votes.TrackStart(ctx, quorum.TrackChanges), s.join(ctx, group)); err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}

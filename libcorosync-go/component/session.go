@@ -98,7 +98,7 @@ func (s *Server) enter(c *session) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.sessions) >= maxSessions {
-		return fmt.Errorf("it has %d clients already", maxSessions)
+		return fmt.Errorf("client limit of %d reached", maxSessions)
 	}
 	if s.sessions[c.number] != nil {
 		return errFrame

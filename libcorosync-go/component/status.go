@@ -25,7 +25,7 @@ func ServeStatus(l net.Listener, version string, status func() string) {
 				case k == kindHello:
 					number, answer = 1, []byte(version)
 				case k != kindStatus:
-					k, answer = kindRefused, append([]byte{0}, "it has clients of another kind"...)
+					k, answer = kindRefused, append([]byte{0}, "this socket serves status requests only"...)
 				}
 				if _, err := conn.Write(frame(k, number, answer)); err != nil {
 					return

@@ -60,14 +60,14 @@ func readFrame(r io.Reader) (k kind, number uint64, body []byte, err error) {
 // Errors of a service that has not done what was asked.
 var (
 	// ErrNoQuorum says that this part of the cluster is too small. Nothing was done.
-	ErrNoQuorum = errors.New("the cluster has no quorum here")
+	ErrNoQuorum = errors.New("this partition has no quorum")
 	// ErrLost says that the connection to the service is over: it has ended, or the other nodes went
 	// on without this one. Changes without an answer may have been made or not.
 	ErrLost = errors.New("the connection to the service is lost")
 	// ErrTooLong says that a message has more than MaxMessage bytes.
 	ErrTooLong = errors.New("the message is too long")
 	// ErrAccess says that the service does not serve this user.
-	ErrAccess = errors.New("this user is not admitted")
+	ErrAccess = errors.New("permission denied")
 )
 
 // codes are the first byte of a refusal.
@@ -95,7 +95,7 @@ func refused(body []byte) error {
 	if err := codes[body[0]]; err != nil {
 		return err
 	}
-	return fmt.Errorf("the service says: %s", body[1:])
+	return fmt.Errorf("service error: %s", body[1:])
 }
 
 // address is the socket of a service. It is abstract, so that it belongs to the network of the

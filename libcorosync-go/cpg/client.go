@@ -113,11 +113,11 @@ type sender struct{ node, pid uint32 }
 
 // reasons are what result codes mean for groups.
 var reasons = call.Reasons{
-	cserr.TryAgain:    "flow control or a change of the membership forbids it now, try again",
+	cserr.TryAgain:    "blocked by flow control or a membership change; try again",
 	cserr.Exist:       "already joined, here or by another member with the same process id",
 	cserr.NotExist:    "not joined",
 	cserr.NameTooLong: fmt.Sprintf("the name has more than %d bytes", NameMax),
-	cserr.Interrupt:   "the membership changed before all pieces were sent",
+	cserr.Interrupt:   "the membership changed before all fragments were sent",
 }
 
 // Dial connects to the daemon of this node. [ErrNotRunning]: there is none;
@@ -334,14 +334,14 @@ func (c *Client) McastBuffer(ctx context.Context, g Guarantee, b Buffer, n int) 
 // Members returns the members of any group; none if it does not exist.
 func (c *Client) Members(ctx context.Context, group []byte) ([]Address, error) {
 	if len(group) > NameMax {
-		return nil, call.Failed(cserr.NameTooLong, reasons, "cpg: members of %q", group)
+		return nil, call.Failed(cserr.NameTooLong, reasons, "cpg: get members of %q", group)
 	}
 	r, err := call.Do(ctx, c.conn, ipcmsg.CPGMembershipRequest{Group: group}.Append(nil), ipcmsg.ParseCPGMembershipResponse)
 	if err == nil {
 		err = r.Error.Err()
 	}
 	if err != nil {
-		return nil, call.Failed(err, reasons, "cpg: members of %q", group)
+		return nil, call.Failed(err, reasons, "cpg: get members of %q", group)
 	}
 	return r.Members, nil
 }
@@ -352,7 +352,7 @@ func (c *Client) LocalNode(ctx context.Context) (uint32, error) {
 	if err == nil {
 		err = r.Error.Err()
 	}
-	return r.NodeID, call.Failed(err, reasons, "cpg: id of the local node")
+	return r.NodeID, call.Failed(err, reasons, "cpg: get local node ID")
 }
 
 // FlowControlled tells whether the daemon asks to send less

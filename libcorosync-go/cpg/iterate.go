@@ -39,7 +39,7 @@ func (c *Client) Iterate(ctx context.Context, t IterType, group []byte) (*Iterat
 		return nil, call.Failed(cserr.NameTooLong, reasons, "cpg: list groups")
 	}
 	if t < NameOnly || t > All || (t == OneGroup) != (group != nil) {
-		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "a name is for OneGroup only"}, "cpg: list groups")
+		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "a group name is valid only with OneGroup"}, "cpg: list groups")
 	}
 	request := ipcmsg.CPGIterInitRequest{Group: group, Type: uint32(t)}.Append(nil)
 	it, err := call.Acquire(ctx, func(ctx context.Context) (*Iterator, error) {
@@ -68,7 +68,7 @@ func (it *Iterator) Next(ctx context.Context) (Description, error) {
 // Close frees the snapshot in the daemon, even if ctx has ended.
 func (it *Iterator) Close(ctx context.Context) error {
 	err := call.Release(ctx, call.Sender(it.c.conn, ipcmsg.CPGHandleRequest{ID: ipcmsg.CPGReqIterationFinalize, Handle: it.handle}.Append(nil)))
-	return call.Failed(err, nil, "cpg: close a list of groups")
+	return call.Failed(err, nil, "cpg: close iterator")
 }
 
 // Walk lists groups or their members:

@@ -30,8 +30,8 @@ const (
 )
 
 var reasons = ais.Reasons(call.Reasons{
-	cserr.NotExist: "there is none",
-	cserr.TooBig:   "the data have more than 65536 bytes",
+	cserr.NotExist: "does not exist",
+	cserr.TooBig:   "the event data exceeds 65536 bytes",
 })
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.
@@ -97,7 +97,7 @@ func (h *Channel) Publish(ctx context.Context, e Event) (id uint64, err error) {
 // Forget ends the retention of an event. [cserr.NotExist]: it is not kept any longer.
 func (h *Channel) Forget(ctx context.Context, id uint64) error {
 	_, err := h.c.c.Do(ctx, ais.New(reqForget, 32).Uint64(16, id).Uint32(24, h.handle))
-	return call.Failed(err, reasons, "evt: forget event %d of %q", id, h.name)
+	return call.Failed(err, reasons, "evt: clear retention of event %d of %q", id, h.name)
 }
 
 // Subscription is a wish for events.
@@ -131,7 +131,7 @@ func (c *Client) forget(id uint64) {
 // Close ends the subscription, even if ctx has ended. f is not called any more.
 func (s *Subscription) Close(ctx context.Context) error {
 	s.h.c.forget(s.id)
-	return call.Failed(s.h.c.c.Release(ctx, s.ending()), reasons, "evt: end a subscription to %q", s.h.name)
+	return call.Failed(s.h.c.c.Release(ctx, s.ending()), reasons, "evt: unsubscribe from %q", s.h.name)
 }
 
 func (s *Subscription) ending() *ais.Request {

@@ -18,10 +18,10 @@ var (
 	// ErrNotRunning says that no daemon serves this node.
 	ErrNotRunning = conn.ErrNotRunning
 	// ErrHeld says that somebody else has the lock.
-	ErrHeld = errors.New("somebody else has it")
+	ErrHeld = errors.New("held by another client")
 	// ErrLost says that this node was cut off from the cluster, that its lease has expired, or that the service has ended.
 	// Others may have the lock.
-	ErrLost = errors.New("this node was cut off, or the service has ended")
+	ErrLost = errors.New("this node was partitioned or the service exited")
 )
 
 // Mode of a lock.

@@ -39,9 +39,9 @@ const (
 const forever = math.MaxInt64
 
 var reasons = ais.Reasons(call.Reasons{
-	cserr.NotExist:          "there is none",
-	cserr.Exist:             "it exists already, perhaps with other attributes",
-	cserr.Busy:              "another program has the queue open",
+	cserr.NotExist:          "does not exist",
+	cserr.Exist:             "already exists, possibly with different attributes",
+	cserr.Busy:              "another client has the queue open",
 	cserr.QueueFull:         "the queue is full",
 	cserr.QueueNotAvailable: "the group has no queues",
 })
@@ -164,7 +164,7 @@ func (c *Client) Status(ctx context.Context, name string) (s Status, err error) 
 		s.Bytes += int(a.Uint64(56 + 24*i))
 		s.Messages += int(a.Uint32(64 + 24*i))
 	}
-	return s, call.Failed(err, reasons, "msg: ask about %q", name)
+	return s, call.Failed(err, reasons, "msg: get status of %q", name)
 }
 
 // Message is what programs send.
@@ -206,7 +206,7 @@ func (c *Client) Send(ctx context.Context, to string, m Message) error {
 func (c *Client) Ask(ctx context.Context, to string, m Message) (Message, error) {
 	a, err := c.c.Wait(ctx, m.write(ais.New(reqAsk, 600).Name(16, to).Uint64(280, forever), 296))
 	if err != nil {
-		return Message{}, call.Failed(err, reasons, "msg: ask %q", to)
+		return Message{}, call.Failed(err, reasons, "msg: send request to %q", to)
 	}
 	return read(a, 32, 336), nil
 }

@@ -36,11 +36,11 @@ func (c *Client) DeleteGroup(ctx context.Context, name string) error {
 // Insert puts a queue into a group. [cserr.NotExist]: one of them does not exist; [cserr.Exist]: it is there already.
 func (c *Client) Insert(ctx context.Context, group, queue string) error {
 	_, err := c.c.Do(ctx, ais.New(reqGroupInsert, 544).Name(16, group).Name(280, queue))
-	return call.Failed(err, reasons, "msg: put %q into group %q", queue, group)
+	return call.Failed(err, reasons, "msg: add %q to group %q", queue, group)
 }
 
 // Remove takes a queue out of a group. [cserr.NotExist].
 func (c *Client) Remove(ctx context.Context, group, queue string) error {
 	_, err := c.c.Do(ctx, ais.New(reqGroupRemove, 544).Name(16, group).Name(280, queue))
-	return call.Failed(err, reasons, "msg: take %q out of group %q", queue, group)
+	return call.Failed(err, reasons, "msg: remove %q from group %q", queue, group)
 }

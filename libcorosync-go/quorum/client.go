@@ -117,7 +117,7 @@ func (q *Client) Type() Type { return q.typ }
 // Quorate tells whether this partition is quorate (quorum_getquorate).
 func (q *Client) Quorate(ctx context.Context) (bool, error) {
 	v, err := q.value(ctx, ipcmsg.AppendRequest(nil, ipcmsg.QuorumReqGetQuorate))
-	return v != 0, call.Failed(err, nil, "quorum: ask whether quorate")
+	return v != 0, call.Failed(err, nil, "quorum: get quorum state")
 }
 
 // TrackStart asks for events, which Run and Dispatch hand to the callbacks. The
@@ -125,12 +125,12 @@ func (q *Client) Quorate(ctx context.Context) (bool, error) {
 // before; the present state comes all the same.
 func (q *Client) TrackStart(ctx context.Context, flags uint32) error {
 	err := q.tracking.Acquire(ctx, call.Sender(q.conn, ipcmsg.QuorumTrackStartRequest{TrackFlags: flags}.Append(nil)), q.stopTracking)
-	return call.Failed(err, call.Reasons{cserr.Exist: "it was done before"}, "quorum: ask for events")
+	return call.Failed(err, call.Reasons{cserr.Exist: "already tracking"}, "quorum: start tracking")
 }
 
 // TrackStop ends the events, even if ctx has ended; events under way still arrive.
 func (q *Client) TrackStop(ctx context.Context) error {
-	return call.Failed(q.tracking.Release(ctx, q.stopTracking), nil, "quorum: ask for no more events")
+	return call.Failed(q.tracking.Release(ctx, q.stopTracking), nil, "quorum: stop tracking")
 }
 
 func (q *Client) stopTracking(ctx context.Context) error {

@@ -69,7 +69,7 @@ func (p Phase) String() string {
 // their answers stay far below it.
 const MaxWaiting = 256 << 20
 
-var errWaiting = errors.New("too many changes wait to be made")
+var errWaiting = errors.New("too many pending changes")
 
 // entry is an event that waits to be applied.
 type entry struct {

@@ -33,8 +33,8 @@ const (
 
 var reasons = ais.Reasons(call.Reasons{
 	cserr.NotExist:     "the timer was stopped, or has no period",
-	cserr.InvalidParam: "it would expire in the past, or a period would come or go",
-	cserr.NoResources:  "there are too many timers",
+	cserr.InvalidParam: "the expiry is in the past, or the timer would switch between periodic and one-shot",
+	cserr.NoResources:  "too many timers",
 })
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.
@@ -122,7 +122,7 @@ func (t *Timer) Skip(ctx context.Context) error {
 // Remaining is the time until the timer expires.
 func (t *Timer) Remaining(ctx context.Context) (time.Duration, error) {
 	a, err := t.c.c.Do(ctx, ais.New(reqRemaining, 24).Uint64(16, t.id))
-	return time.Duration(a.Uint64(24)), call.Failed(err, reasons, "tmr: ask for the remaining time")
+	return time.Duration(a.Uint64(24)), call.Failed(err, reasons, "tmr: get remaining time")
 }
 
 // Run calls back until ctx ends, whose error it then returns, or until Close, when it returns nil. [ErrNotRunning]: the service has

@@ -53,7 +53,7 @@ func (c *Client) Ask(ctx context.Context, patterns ...string) ([]View, error) {
 	for {
 		// What is left of a question that was given up.
 		if err := c.conn.Dispatch(ctx, conn.All, func([]byte) error { return nil }); err != nil {
-			return nil, call.Failed(err, call.Dispatching, "view: ask")
+			return nil, call.Failed(err, call.Dispatching, "view: query")
 		}
 		r, err := call.Do(ctx, c.conn, request, ipcmsg.ParseViewAskResponse)
 		if err == nil {
@@ -68,10 +68,10 @@ func (c *Client) Ask(ctx context.Context, patterns ...string) ([]View, error) {
 			return answers, nil
 		}
 		if !errors.Is(err, cserr.TryAgain) {
-			return nil, call.Failed(err, call.Reasons{cserr.InvalidParam: "malformed pattern"}, "view: ask")
+			return nil, call.Failed(err, call.Reasons{cserr.InvalidParam: "malformed pattern"}, "view: query")
 		}
 		if call.Pause(ctx, busyPause) != nil {
-			return nil, call.Failed(err, nil, "view: ask")
+			return nil, call.Failed(err, nil, "view: query")
 		}
 	}
 }

@@ -116,7 +116,7 @@ func Dial(ctx context.Context, o Options) (*Client, error) {
 func New(c *conn.Conn, o Options) *Client { return &Client{conn: c, calls: o.Callbacks} }
 
 // noNode is what result codes mean for requests about a node.
-var noNode = call.Reasons{cserr.NotExist: "there is no such node", cserr.NameNotFound: "there is no such node"}
+var noNode = call.Reasons{cserr.NotExist: "no such node", cserr.NameNotFound: "no such node"}
 
 // Info asks for a node, 0 being the local one. An unknown node is
 // [cserr.NotExist].
@@ -126,7 +126,7 @@ func (v *Client) Info(ctx context.Context, node uint32) (Info, error) {
 		err = r.Error.Err()
 	}
 	if err != nil {
-		return Info{}, call.Failed(err, noNode, "votequorum: votes of node %d", node)
+		return Info{}, call.Failed(err, noNode, "votequorum: get votes of node %d", node)
 	}
 	return Info{
 		NodeID:          r.NodeID,
@@ -146,14 +146,14 @@ func (v *Client) Info(ctx context.Context, node uint32) (Info, error) {
 // make or keep the cluster inquorate is [cserr.InvalidParam].
 func (v *Client) SetExpected(ctx context.Context, votes uint32) error {
 	err := call.Status(ctx, v.conn, ipcmsg.VotequorumSetExpectedRequest{ExpectedVotes: votes}.Append(nil))
-	return call.Failed(err, call.Reasons{cserr.InvalidParam: "the cluster would not be quorate"}, "votequorum: expect %d votes", votes)
+	return call.Failed(err, call.Reasons{cserr.InvalidParam: "the cluster would not be quorate"}, "votequorum: set expected votes to %d", votes)
 }
 
 // SetVotes changes the votes of a node; node 0 is the quorum device. An unknown
 // node is [cserr.NameNotFound].
 func (v *Client) SetVotes(ctx context.Context, node, votes uint32) error {
 	err := call.Status(ctx, v.conn, ipcmsg.VotequorumSetVotesRequest{NodeID: node, Votes: votes}.Append(nil))
-	return call.Failed(err, noNode, "votequorum: give node %d %d votes", node, votes)
+	return call.Failed(err, noNode, "votequorum: set votes of node %d to %d", node, votes)
 }
 
 // TrackStart asks for events, which Run and Dispatch hand to the callbacks with
@@ -162,13 +162,13 @@ func (v *Client) SetVotes(ctx context.Context, node, votes uint32) error {
 func (v *Client) TrackStart(ctx context.Context, track uint64, flags uint32) error {
 	request := ipcmsg.VotequorumTrackStartRequest{Context: track, TrackFlags: flags}.Append(nil)
 	err := v.tracking.Acquire(ctx, call.Sender(v.conn, request), v.stopTracking)
-	return call.Failed(err, call.Reasons{cserr.Exist: "it was done before"}, "votequorum: ask for events")
+	return call.Failed(err, call.Reasons{cserr.Exist: "already tracking"}, "votequorum: start tracking")
 }
 
 // TrackStop ends the events, even if ctx has ended; when not tracking the error is [cserr.NotExist].
 func (v *Client) TrackStop(ctx context.Context) error {
 	err := v.tracking.Release(ctx, v.stopTracking)
-	return call.Failed(err, call.Reasons{cserr.NotExist: "nobody asked for them"}, "votequorum: ask for no more events")
+	return call.Failed(err, call.Reasons{cserr.NotExist: "not tracking"}, "votequorum: stop tracking")
 }
 
 func (v *Client) stopTracking(ctx context.Context) error {
@@ -212,8 +212,8 @@ func (v *Client) device(ctx context.Context, verb, name string, request interfac
 var devices = call.Reasons{
 	cserr.NotExist:     "no quorum device is registered",
 	cserr.Exist:        "another quorum device is registered",
-	cserr.InvalidParam: "the name is not that of the quorum device, or not 1 to 254 bytes long",
-	cserr.MessageError: "the vote is for another configuration",
+	cserr.InvalidParam: "the name does not match the quorum device or is not 1 to 254 bytes long",
+	cserr.MessageError: "the vote is for a different ring",
 }
 
 // QdeviceUpdate renames the quorum device.
@@ -234,7 +234,7 @@ func (v *Client) QdevicePoll(ctx context.Context, name string, castVote bool, ri
 // QdeviceMasterWins lets the partition with the voting device be quorate
 // whatever its votes.
 func (v *Client) QdeviceMasterWins(ctx context.Context, name string, allow bool) error {
-	return v.device(ctx, "let win", name, ipcmsg.VotequorumQdeviceMasterWinsRequest{Name: []byte(name), Allow: allow})
+	return v.device(ctx, "set master_wins of", name, ipcmsg.VotequorumQdeviceMasterWinsRequest{Name: []byte(name), Allow: allow})
 }
 
 // SetExtraInfo gives all nodes the extra information of the quorum device that is registered here; none
@@ -248,7 +248,7 @@ func (v *Client) SetExtraInfo(ctx context.Context, info []byte) error {
 		err = call.Status(ctx, v.conn, ipcmsg.VotequorumSetExtraInfoRequest{Info: info}.Append(nil))
 	}
 	return call.Failed(err, call.Reasons{
-		cserr.NotExist: devices[cserr.NotExist], cserr.InvalidParam: "it is too long",
+		cserr.NotExist: devices[cserr.NotExist], cserr.InvalidParam: "too long",
 	}, "votequorum: set extra information")
 }
 
@@ -258,7 +258,7 @@ func (v *Client) ExtraInfo(ctx context.Context, node uint32) ([]byte, error) {
 	if err == nil {
 		err = r.Error.Err()
 	}
-	return r.Info, call.Failed(err, noNode, "votequorum: extra information of node %d", node)
+	return r.Info, call.Failed(err, noNode, "votequorum: get extra information of node %d", node)
 }
 
 // Run calls back for events until ctx ends, whose error it then returns, or until

@@ -99,7 +99,7 @@ func TestEvents(t *testing.T) {
 func TestErrorsNameTheAttempt(t *testing.T) {
 	d := conntest.New(func([]byte) []byte { return ipcmsg.AppendResponse(nil, ipcmsg.VotequorumResStatus, cserr.NameNotFound) })
 	err := New(d.Dial(), Options{}).SetVotes(ctx, 9, 2)
-	if !errors.Is(err, cserr.NameNotFound) || err.Error() != "votequorum: give node 9 2 votes: there is no such node" {
+	if !errors.Is(err, cserr.NameNotFound) || err.Error() != "votequorum: set votes of node 9 to 2: no such node" {
 		t.Error(err)
 	}
 }

@@ -10,10 +10,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Nobody watches corosync on {{ $labels.instance }}
+          summary: corosync-exporter on {{ $labels.instance }} is unreachable
           description: >-
-            Prometheus gets no answer from corosync-exporter. If the machine is up, run `systemctl status
-            corosync-exporter` there, and see that a firewall lets Prometheus reach the port.
+            Prometheus cannot scrape the exporter, so this node is not monitored. If the machine is up, run
+            `systemctl status corosync-exporter` there and check that the firewall allows access to the port.
 
       - alert: CorosyncDown
         expr: corosync_up == 0
@@ -21,11 +21,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: corosync does not answer on {{ $labels.instance }}
+          summary: corosync on {{ $labels.instance }} is not responding
           description: >-
-            The node is not in the cluster, or the exporter may not ask. The page http://{{ $labels.instance }}/
-            says which. See `systemctl status corosync` and the log of the daemon. After a planned stop, silence
-            this alert.
+            The daemon is down or stalled, or it denies the exporter access; http://{{ $labels.instance }}/ shows
+            the error. Check `systemctl status corosync` and the corosync log. Silence this alert during planned
+            maintenance.
 
       - alert: CorosyncQuorumLost
         expr: corosync_quorate == 0
@@ -35,9 +35,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no quorum"
           description: >-
-            The cluster manager stops services on this node. `corosync-quorumtool` shows which nodes and votes are
-            there. Bring back the missing nodes or their network. Lower the expected votes only if the missing
-            nodes are surely off.
+            The cluster manager stops resources on this node. `corosync-quorumtool` shows the remaining members and
+            votes. Restore the missing nodes or their network. Lower the expected votes only if the missing nodes
+            are known to be powered off; otherwise you risk split brain.
 
       - alert: CorosyncNodeMissing
         expr: corosync_node_member == 0
@@ -45,11 +45,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has no contact with node {{ $labels.node }}"
+          summary: Node {{ $labels.node }} is missing from the membership of {{ $labels.instance }}
           description: >-
-            See whether {{ $labels.node }} runs, and `systemctl status corosync` there. If both run, look at the
-            network between them with `corosync-cfgtool -n`. A node that is gone for good belongs out of the
-            nodelist.
+            Check that {{ $labels.node }} is up, and run `systemctl status corosync` there. If corosync is running,
+            check the links with `corosync-cfgtool -n`. Remove a decommissioned node from the nodelist.
 
       - alert: CorosyncQuorumDeviceLost
         expr: corosync_qdevice_alive == 0
@@ -57,10 +56,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The quorum device of {{ $labels.instance }} is silent
+          summary: The quorum device of {{ $labels.instance }} is not responding
           description: >-
-            Its votes are missing when a node fails. See `corosync-qdevice-tool -s` on the node, and whether the
-            host of corosync-qnetd can be reached.
+            Its votes are unavailable if a node fails. Run `corosync-qdevice-tool -s` on the node, and check that
+            the corosync-qnetd host is reachable.
 
       - alert: CorosyncLinkDown
         # A node that is away has no links, which is another alert.
@@ -73,8 +72,8 @@ groups:
         annotations:
           summary: Link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.node }} is down
           description: >-
-            The nodes use another link now. If that one fails too, they lose each other. Check cable, switch and
-            firewall of link {{ $labels.link }}; `corosync-cfgtool -n` shows its addresses.
+            Traffic uses another link. If that link also fails, the nodes may be partitioned. Check the cabling,
+            switch and firewall of link {{ $labels.link }}; `corosync-cfgtool -n` shows its addresses.
 
       - alert: CorosyncLinkLossy
         # Pings without a pong.
@@ -87,21 +86,21 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.node }} loses
-            {{ $value | humanizePercentage }} of its packets
+            Link {{ $labels.link }} from {{ $labels.instance }} to {{ $labels.node }} has
+            {{ $value | humanizePercentage }} packet loss
           description: >-
-            Lost packets delay the token, and in the end a healthy node is taken for dead. Look for errors with
-            `ip -s link` on both nodes and on the switch, for a full network, and for an MTU that differs.
+            Packet loss delays the token and can get a healthy node declared failed. Check the error counters on
+            both nodes (`ip -s link`) and on the switch, and look for congestion and MTU mismatches.
 
       - alert: CorosyncRingChangesOften
         expr: increase(corosync_totem_state_entered_total{state="operational"}[30m]) > 8
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has seen {{ $value | humanize }} new rings in half an hour"
+          summary: "{{ $labels.instance }} saw {{ $value | humanize }} membership changes in 30 minutes"
           description: >-
-            Nodes come and go. All messages wait during each change. The log of the daemon names who was lost and
-            who joined. Restarts of nodes are one cause, a bad link or a token timeout that is too short are others.
+            The membership is flapping, and each change pauses message delivery. The corosync log shows which nodes
+            left and joined. Typical causes are node restarts, a faulty link and a token timeout that is too short.
 
       - alert: CorosyncRetransmissions
         expr: >-
@@ -112,10 +111,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} sends {{ $value | humanizePercentage }} of the messages again"
+          summary: "{{ $labels.instance }} retransmits {{ $value | humanizePercentage }} of the messages"
           description: >-
-            Another node loses them. If no link is lossy, its socket buffers overflow: see `nstat -az
-            UdpRcvbufErrors` on the other nodes. A smaller window_size in corosync.conf relieves a slow node.
+            Another node is losing messages. If no link shows packet loss, its socket buffers are overflowing: check
+            `nstat -az UdpRcvbufErrors` on the other nodes. A smaller window_size in corosync.conf relieves a slow
+            node.
 
       - alert: CorosyncTokenSlow
         expr: >-
@@ -125,22 +125,22 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The token of {{ $labels.instance }} was away for {{ $value | humanizeDuration }}
+          summary: Token rotation on {{ $labels.instance }} took {{ $value | humanizeDuration }}
           description: >-
-            That is near its timeout. Beyond it the ring is given up, and nodes may be fenced. See which node is
-            busy or far away: corosync_totem_token_work_seconds and corosync_link_latency_seconds. If the network
-            is that slow, raise token in corosync.conf.
+            This is close to the token timeout, after which the membership is re-formed and nodes may be fenced.
+            Find the overloaded or distant node with corosync_totem_token_work_seconds and
+            corosync_link_latency_seconds. If the latency is expected, raise token in corosync.conf.
 
       - alert: CorosyncNotScheduled
         expr: corosync_late_turn_delay_seconds and time() - corosync_late_turn_timestamp_seconds < 600
         labels:
           severity: warning
         annotations:
-          summary: corosync on {{ $labels.instance }} did not run for {{ $value | humanizeDuration }}
+          summary: corosync on {{ $labels.instance }} was not scheduled for {{ $value | humanizeDuration }}
           description: >-
-            The machine gave it no processor time, so the other nodes were about to take it for dead. On a virtual
-            machine look for snapshots, migrations and a host that is overcommitted; elsewhere for a missing
-            real-time priority (`chrt -p $(pidof corosync)`) and for swapping.
+            The daemon got no CPU time and risked being declared failed by the other nodes. On a virtual machine,
+            check for snapshots, live migrations and an overcommitted host. Otherwise check the real-time priority
+            (`chrt -p $(pidof corosync)`) and swapping.
 
       - alert: CorosyncUpgradePending
         expr: corosync_upgrade_pending == 1

@@ -8,7 +8,7 @@
 %global _build_id_links none
 
 Name:     corosync
-Summary:  Cluster engine: daemon and tools, written anew in Go
+Summary:  Cluster engine: daemon and tools (Go implementation)
 # The epoch keeps the distribution's next release from taking the place of this one unseen. The libraries
 # have none: those of the distribution are as good.
 Epoch:    1
@@ -21,53 +21,54 @@ Requires: corosynclib >= 3.1
 Recommends: logrotate
 
 %description
-A daemon on each node of a cluster agrees with the others on who is a member,
-carries messages to all members in one order, and decides whether its part of
-the cluster may go on. Programs such as Pacemaker build on it.
+Corosync provides membership, quorum and totally ordered messaging for
+high-availability clusters. Pacemaker and DLM are built on it.
 
-This is Corosync written anew in Go. It takes the place of corosync 3.2 on the
-network, for its client libraries, and in its files.
+This Go implementation is a drop-in replacement for corosync 3.2, compatible
+with its wire protocol, client libraries and configuration files.
 
 %package vqsim
-Summary: Cluster engine: simulator of votes and quorum
+Summary: Cluster engine: votequorum simulator
 Epoch:   0
 
 %description vqsim
-The program corosync-vqsim shows what votequorum decides when nodes of a
-cluster fail or lose each other.
+corosync-vqsim shows how votequorum reacts to node failures and network
+partitions. It simulates all nodes in one process, using the quorum section of
+a corosync.conf.
 
 %package plugin
-Summary: Cluster engine: services that were written for corosync 1.x
+Summary: Cluster engine: SA Forum services and corosync 1.x plug-in host
 Epoch:   0
 Requires: corosync
 
 %description plugin
-The program corosync-plugin runs service plug-ins of corosync 1.x, such as those
-of openais, beside the daemon. It has services of the SA Forum in itself:
+corosync-plugin runs corosync 1.x service plug-ins, such as those of openais,
+as out-of-process components. Applications linked against the 1.x libraries can
+use them. It has the SA Forum services built in: availability management,
 checkpoints, events, locks, messages, membership and timers.
 
 %package exporter
-Summary: Cluster engine: metrics for Prometheus
+Summary: Cluster engine: Prometheus exporter
 Epoch:   0
 Requires: corosync
 Requires(pre): shadow-utils
 
 %description exporter
-The program corosync-exporter gives the state of nodes, votes, links and the
-ring to Prometheus. A dashboard for Grafana and alerts come with it.
+corosync-exporter exports membership, quorum, link and Totem metrics to
+Prometheus. A Grafana dashboard and alert rules are included.
 
 %package -n corosynclib
 Summary: Cluster engine: client libraries
 Epoch:   0
 
 %description -n corosynclib
-The libraries that programs use to talk to the cluster engine: libcpg, libcmap,
-libcfg, libquorum, libvotequorum and libsam. Programs that were written for
-corosync 1.x find libconfdb, libevs and libpload, those for openais libSaClm,
-libSaCkpt, libSaEvt, libSaLck, libSaMsg and libSaTmr.
+The Corosync client libraries: libcpg, libcmap, libcfg, libquorum,
+libvotequorum and libsam. Also included are libconfdb, libevs and libpload of
+corosync 1.x, and libSaAmf, libSaCkpt, libSaClm, libSaEvt, libSaLck, libSaMsg
+and libSaTmr of openais.
 
 %package -n corosynclib-devel
-Summary:  Cluster engine: files for compiling programs
+Summary:  Cluster engine: development files
 Epoch:    0
 Requires: corosynclib%{?_isa} = %{version}-%{release}
 Requires: libqb-devel
@@ -75,7 +76,8 @@ Provides: corosync-devel = %{version}-%{release}
 Provides: corosync-devel%{?_isa} = %{version}-%{release}
 
 %description -n corosynclib-devel
-Headers, manual pages and links for programs that use the client libraries.
+Headers, manual pages and linker symlinks for building applications with the
+client libraries.
 
 # Successors of the packages of 3.1.7+go1. Obsoletes would erase corosync-go, whose script then stops and disables
 # the service.
@@ -116,7 +118,7 @@ if [ "$1" -eq 1 ]; then
         { systemctl is-enabled "$unit" || systemctl --no-reload preset "$unit"; } >/dev/null 2>&1 || :
     done
 elif [ -e /etc/corosync/corosync.conf ] && ! reason=$(/usr/sbin/corosync -t 2>&1 >/dev/null); then
-    echo "corosync: do not restart it yet, the new daemon could not start with this configuration:" >&2
+    echo "corosync: do not restart yet; the new daemon would fail to start with this configuration:" >&2
     echo "$reason" >&2
 fi
 
@@ -130,7 +132,7 @@ fi
 if ! daemon_is_running; then
     :
 elif daemon_needs_restart; then
-    echo "corosync: upgrade pending: the running daemon has no live upgrade." >&2
+    echo "corosync: upgrade pending: the running daemon has no live upgrade support." >&2
     echo "Move the resources off this node, then run: systemctl restart corosync" >&2
 else
     replace

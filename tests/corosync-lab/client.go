@@ -37,7 +37,7 @@ const downPatience = 30 * time.Second
 func (p place) up(r request, out io.Writer) (int, error) {
 	lock, err := p.take()
 	if errors.Is(err, errTaken) {
-		return 1, fmt.Errorf("%s is up already: see `%s`, end it with `%s`, or make another one with --name", p.name, p.say("status"), p.say("down"))
+		return 1, fmt.Errorf("%s is already up: inspect it with `%s`, remove it with `%s`, or create another cluster with --name", p.name, p.say("status"), p.say("down"))
 	}
 	if err != nil {
 		return 1, err
@@ -89,7 +89,7 @@ func (p place) command(r request, out io.Writer) (int, error) {
 			_ = p.remove()
 			lock.Close()
 		}
-		return 1, fmt.Errorf("%s is not up: begin with `%s`", p.name, p.say("up"))
+		return 1, fmt.Errorf("%s is not up: create it with `%s`", p.name, p.say("up"))
 	}
 	defer conn.Close()
 	if err := json.NewEncoder(conn).Encode(r); err != nil {
@@ -98,7 +98,7 @@ func (p place) command(r request, out io.Writer) (int, error) {
 	for d := json.NewDecoder(conn); ; {
 		var a answer
 		if err := d.Decode(&a); err != nil {
-			return 1, errors.New("the keeper of the cluster has ended, and the cluster with it")
+			return 1, errors.New("the lab supervisor exited, which stopped the cluster")
 		}
 		if _, err := io.WriteString(out, a.Text); err != nil {
 			return 1, err
@@ -160,7 +160,7 @@ func enterKeeper(conn *net.UnixConn) ([]string, error) {
 		return nil, errors.Join(err, cerr)
 	}
 	if peer.Pid == 0 {
-		return nil, errors.New("this is a node of the cluster: go there from outside")
+		return nil, errors.New("already inside a cluster node; run this command on the host")
 	}
 	pid := strconv.Itoa(int(peer.Pid))
 	enter := []string{"nsenter", "-t", pid, "-m", "-p"}

@@ -17,7 +17,7 @@ func (l *lab) enter(r request) (answer, error) {
 	dead := n.state == off
 	l.mu.Unlock()
 	if dead {
-		return answer{}, fmt.Errorf("node %d has no power: `start` it", n.ID)
+		return answer{}, fmt.Errorf("node %d is powered off; use `start`", n.ID)
 	}
 	argv := r.Argv
 	if r.Command == "shell" {

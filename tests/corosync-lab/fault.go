@@ -41,17 +41,17 @@ func (f fault) where() string {
 func (f fault) String() string {
 	switch f.kind {
 	case cut:
-		return fmt.Sprintf("node %d does not hear node %d%s", f.nodes[0], f.nodes[1], f.where())
+		return fmt.Sprintf("node %d receives no traffic from node %d%s", f.nodes[0], f.nodes[1], f.where())
 	case cable:
-		return fmt.Sprintf("node %d has no cable%s", f.nodes[0], f.where())
+		return fmt.Sprintf("node %d is disconnected%s", f.nodes[0], f.where())
 	case partition:
 		parts := make([]string, len(f.parts))
 		for i, p := range f.parts {
 			parts[i] = list(p)
 		}
-		return "the network is split: " + strings.Join(parts, " / ")
+		return "network partition: " + strings.Join(parts, " / ")
 	}
-	return fmt.Sprintf("node %d loses %g%%", f.nodes[0], f.share)
+	return fmt.Sprintf("node %d has %g%% inbound packet loss", f.nodes[0], f.share)
 }
 
 // network is the list of faults.
@@ -127,10 +127,10 @@ func (w network) lines() []string {
 					ids = append(ids, o.nodes[0])
 				}
 			}
-			out = append(out, fmt.Sprintf("%g%% of the packets are lost on their way to %s", f.share, list(ids)))
+			out = append(out, fmt.Sprintf("%g%% inbound packet loss on nodes: %s", f.share, list(ids)))
 		case f.kind == loss || back >= 0 && back < i: // stands there already
 		case back >= 0:
-			out = append(out, fmt.Sprintf("nodes %d and %d do not hear each other%s", f.nodes[1], f.nodes[0], f.where()))
+			out = append(out, fmt.Sprintf("traffic between nodes %d and %d is blocked%s", f.nodes[1], f.nodes[0], f.where()))
 		default:
 			out = append(out, f.String())
 		}

@@ -51,7 +51,7 @@ func keep(dir string) int {
 // serve carries out requests until one ends the lab.
 func serve(p place) int {
 	if ok, why := netns.Supported(); !ok {
-		fmt.Printf("no cluster can be made here: %s.\n%s", why, advice)
+		fmt.Printf("cannot create a cluster on this machine: %s.\n%s", why, advice)
 		return 1
 	}
 	listener, err := net.Listen("unix", p.socket())
@@ -83,9 +83,9 @@ func serve(p place) int {
 	return 0
 }
 
-const advice = `An ordinary user needs user namespaces:
+const advice = `Running without root requires user namespaces:
   sysctl kernel.unprivileged_userns_clone user.max_user_namespaces kernel.apparmor_restrict_unprivileged_userns
-should say 1, more than 0, and 0, as far as it knows them. Or run it as root. A container has to be privileged.
+must print 1, a positive number and 0, where these keys exist. Otherwise run as root. A container must be privileged.
 `
 
 // converse reads a request and answers it.

@@ -83,8 +83,8 @@ const (
 )
 
 var (
-	errUp      = errors.New("the cluster is up already")
-	errLeaving = errors.New("the cluster is taken down")
+	errUp      = errors.New("the cluster is already up")
+	errLeaving = errors.New("the cluster is shutting down")
 )
 
 func newLab(p place, end func()) *lab {
@@ -107,11 +107,11 @@ func (l *lab) do(r request, say printf) (answer, error) {
 	}
 	for _, id := range slices.Concat(r.Nodes, slices.Concat(r.Parts...)) {
 		if id < 1 || id > len(l.nodes) {
-			return answer{}, fmt.Errorf("no node %d: there are 1 to %d", id, len(l.nodes))
+			return answer{}, fmt.Errorf("unknown node %d: valid nodes are 1 to %d", id, len(l.nodes))
 		}
 	}
 	if r.Link >= l.plan.Links && ready {
-		return answer{}, fmt.Errorf("no link %d: there are 0 to %d", r.Link, l.plan.Links-1)
+		return answer{}, fmt.Errorf("unknown link %d: valid links are 0 to %d", r.Link, l.plan.Links-1)
 	}
 	switch r.Command { // those that change nothing
 	case "status":
@@ -130,7 +130,7 @@ func (l *lab) do(r request, say printf) (answer, error) {
 		"replace": l.replace, "cut": l.cut, "partition": l.partition, "loss": l.lose, "heal": l.heal,
 	}[r.Command]
 	if change == nil {
-		return answer{}, fmt.Errorf("the keeper of this lab does not know %q: it is of another version", r.Command)
+		return answer{}, fmt.Errorf("the running lab supervisor is a different version and does not support %q", r.Command)
 	}
 	return answer{}, change(r, say)
 }
@@ -198,7 +198,7 @@ func (l *lab) find(p plan) ([]netns.Daemon, error) {
 	if _, err := os.Stat(ours); err == nil {
 		l.bin = filepath.Dir(self)
 	} else if ours, err = exec.LookPath("corosync"); err != nil && slices.Contains(p.Mix, "go") {
-		return nil, fmt.Errorf("no daemon: neither beside %s nor in PATH; `make` builds it", self)
+		return nil, fmt.Errorf("corosync not found next to %s or in PATH; build it with `make`", self)
 	}
 	all := map[string]netns.Daemon{"go": {Name: "go", Path: ours}, "c": netns.CDaemon()}
 	for _, kind := range p.Mix {
@@ -208,7 +208,7 @@ func (l *lab) find(p plan) ([]netns.Daemon, error) {
 			return nil, fmt.Errorf("--mix %s: %s -v: %w", kind, d.Path, err)
 		}
 		if is := strings.Contains(string(said), "corosync-go"); is != (kind == "go") {
-			return nil, fmt.Errorf("--mix %s: %s is the other daemon", kind, d.Path)
+			return nil, fmt.Errorf("--mix %s: %s is the other implementation", kind, d.Path)
 		}
 	}
 	out := make([]netns.Daemon, p.Nodes)
@@ -220,7 +220,7 @@ func (l *lab) find(p plan) ([]netns.Daemon, error) {
 
 func (l *lab) down(_ request, say printf) error {
 	if l.nodes != nil {
-		say("the cluster was up for %v; nothing of it stays", time.Since(l.began).Round(time.Second))
+		say("cluster removed after %v", time.Since(l.began).Round(time.Second))
 	}
 	return nil // the caller ends the keeper
 }
@@ -365,7 +365,7 @@ func (l *lab) kill(r request, say printf) error {
 		n.cables = slices.Repeat([]bool{true}, l.plan.Links)
 	}
 	l.apply() // a machine without power does not answer to pings
-	say("%s power cut", who(nodes))
+	say("%s powered off", who(nodes))
 	return l.settle(before, began, say)
 }
 
@@ -377,7 +377,7 @@ func (l *lab) stop(r request, say printf) error {
 		}
 		for _, n := range nodes {
 			if err := n.stopPacemaker(); err != nil {
-				return fmt.Errorf("node %d: pacemakerd does not end: %w", n.ID, err)
+				return fmt.Errorf("node %d: pacemakerd did not exit: %w", n.ID, err)
 			}
 		}
 	}
@@ -429,11 +429,11 @@ func (l *lab) replace(r request, say printf) error {
 		took := time.Since(begun)
 		l.Eventually(stopPatience, func() error { // the new daemon writes its number when the old one has ended
 			if n.pid() == old {
-				return fmt.Errorf("node %d: the process is still %s", n.ID, old)
+				return fmt.Errorf("node %d: the daemon's PID is still %s", n.ID, old)
 			}
 			return nil
 		})
-		say("node %d has a new daemon after %s: process %s, before %s", n.ID, seconds(took), n.pid(), old)
+		say("node %d: live upgrade completed in %s: PID %s, was %s", n.ID, seconds(took), n.pid(), old)
 	}
 	return l.settle(before, began, say)
 }

@@ -120,33 +120,33 @@ func (u *user) nothingLeft() {
 // A session, from the first command to the last.
 func TestSession(t *testing.T) {
 	u := newUser(t)
-	u.types("status", 1, "begin with `corosync-lab up`")
+	u.types("status", 1, "create it with `corosync-lab up`")
 	u.types("up", 0, `(?s)3 nodes, knet, 2 links each.* 3 of 3 nodes, quorate`)
-	u.types("up", 1, "is up already")
-	u.types("cut 1 4", 1, "no node 4: there are 1 to 3")
+	u.types("up", 1, "is already up")
+	u.types("cut 1 4", 1, "unknown node 4: valid nodes are 1 to 3")
 
-	u.types("cut --link 0 1 2", 0, `(?s)the ring stays; 3 of 3 nodes, quorate.*down after .*link 0: 1-2\n`)
-	u.types("status", 0, `(?s)\n1 .* 1 2 3 +yes +0 to 2\n2 .* 0 to 1\n3 .* none\n.*nodes 1 and 2 do not hear each other on link 0`)
-	u.types("heal", 0, `(?s)the ring stays.*up after .*link 0: 1-2\n`)
-	u.types("loss 10% 1", 0, "10% of the packets are lost on their way to 1")
+	u.types("cut --link 0 1 2", 0, `(?s)membership unchanged; 3 of 3 nodes, quorate.*down after .*link 0: 1-2\n`)
+	u.types("status", 0, `(?s)\n1 .* 1 2 3 +yes +0 to 2\n2 .* 0 to 1\n3 .* none\n.*traffic between nodes 1 and 2 is blocked on link 0`)
+	u.types("heal", 0, `(?s)membership unchanged.*up after .*link 0: 1-2\n`)
+	u.types("loss 10% 1", 0, "10% inbound packet loss on nodes: 1")
 	u.types("heal", 0, "3 of 3 nodes, quorate")
-	u.types("partition 3", 0, `the cluster is split after .*; 1 2 quorate / 3 not quorate`)
+	u.types("partition 3", 0, `cluster partitioned after .*; 1 2 quorate / 3 not quorate`)
 	u.types("status", 0, `(?s)\n1 .* 1 2 +yes.*\n2 .* 1 2 +yes.*\n3 .* 3 +no `)
-	u.types("heal", 0, "the cluster is one again after")
+	u.types("heal", 0, "all partitions merged after")
 
-	u.types("kill 3", 0, `node 3 is out after .*; 2 of 3 nodes, quorate`)
-	u.types("run 3 true", 1, "has no power")
-	u.types("start", 0, `node 3 is in after .*; 3 of 3 nodes, quorate`)
-	u.types("pause 2", 0, `node 2 is out after`)
-	u.types("resume", 0, `node 2 is in after`)
-	u.types("replace 1", 0, `(?s)node 1 has a new daemon.*the ring stays`)
-	u.types("stop 1", 0, `node 1 is out after`) // the new one
-	u.types("start", 0, `node 1 is in after`)
+	u.types("kill 3", 0, `node 3 left after .*; 2 of 3 nodes, quorate`)
+	u.types("run 3 true", 1, "is powered off")
+	u.types("start", 0, `node 3 joined after .*; 3 of 3 nodes, quorate`)
+	u.types("pause 2", 0, `node 2 left after`)
+	u.types("resume", 0, `node 2 joined after`)
+	u.types("replace 1", 0, `(?s)node 1: live upgrade completed.*membership unchanged`)
+	u.types("stop 1", 0, `node 1 left after`) // the new one
+	u.types("start", 0, `node 1 joined after`)
 
 	u.types("run 2 sh -c hostname; kill -9 $(cat /run/corosync.pid); exit 3", 3, "^n2\n$")
 	u.types("logs 2", 0, " n2 corosync ")
 	u.types("start 2", 0, "3 of 3 nodes, quorate")
-	u.types("down", 0, "nothing of it stays")
+	u.types("down", 0, "cluster removed after")
 	u.nothingLeft()
 }
 

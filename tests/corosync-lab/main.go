@@ -128,7 +128,7 @@ func parse(args []string) (name string, r request, err error) {
 	}
 	r.Command, args = words[0], f.Args()
 	if !slices.Contains(commands, r.Command) {
-		return name, r, fmt.Errorf("no command %q; there are: %s", r.Command, strings.Join(commands, " "))
+		return name, r, fmt.Errorf("unknown command %q; valid commands: %s", r.Command, strings.Join(commands, " "))
 	}
 	r.Link = -1
 	r.Dir, _ = os.Getwd() // of no importance
@@ -171,7 +171,7 @@ func operands(f *flag.FlagSet, args []string, most int) ([]string, error) {
 		if _, option, ok := strings.Cut(fmt.Sprint(err), "not defined: "); ok {
 			var all []string
 			f.VisitAll(func(o *flag.Flag) { all = append(all, "-"+o.Name) })
-			return nil, fmt.Errorf("no option %s; there are: %s", option, strings.Join(all, " "))
+			return nil, fmt.Errorf("unknown option %s; valid options: %s", option, strings.Join(all, " "))
 		}
 		if err != nil || f.NArg() == 0 || len(words) == most {
 			return words, err
@@ -189,7 +189,7 @@ func (r *request) read(words []string) error {
 	switch r.Command {
 	case "partition":
 		if len(words) != 1 {
-			return errors.New("give the parts, such as 1,2/3")
+			return errors.New("specify the partitions, such as 1,2/3")
 		}
 		for _, part := range strings.Split(words[0], "/") {
 			nodes, err := numbers(strings.Split(part, ","))
@@ -201,11 +201,11 @@ func (r *request) read(words []string) error {
 		return nil
 	case "loss":
 		if len(words) == 0 {
-			return errors.New("give the share to lose, such as 10%")
+			return errors.New("specify the loss rate, such as 10%")
 		}
 		var err error
 		if r.Percent, err = strconv.ParseFloat(strings.TrimSuffix(words[0], "%"), 64); err != nil || !(r.Percent >= 0 && r.Percent <= 100) {
-			return fmt.Errorf("%q is no share: 0%% to 100%%", words[0])
+			return fmt.Errorf("invalid loss rate %q: want 0%% to 100%%", words[0])
 		}
 		words = words[1:]
 	}
@@ -219,10 +219,10 @@ func numbers(words []string) ([]int, error) {
 	for _, w := range words {
 		n, err := strconv.Atoi(strings.TrimPrefix(w, "n"))
 		if err != nil || n < 1 {
-			return nil, fmt.Errorf("%q is no node: nodes are 1, 2, 3 and so on", w)
+			return nil, fmt.Errorf("invalid node %q: want a number such as 1, 2 or 3", w)
 		}
 		if slices.Contains(out, n) {
-			return nil, fmt.Errorf("node %d stands there twice", n)
+			return nil, fmt.Errorf("node %d is listed twice", n)
 		}
 		out = append(out, n)
 	}
@@ -235,27 +235,27 @@ func (r *request) check() error {
 	switch c := r.Command; c {
 	case "up":
 		if n > 0 {
-			return errors.New("up: the number of nodes is -n")
+			return errors.New("up: use -n to set the number of nodes")
 		}
 		return r.Up.check()
 	case "shell", "run":
 		if n != 1 {
-			return fmt.Errorf("%s: name one node", c)
+			return fmt.Errorf("%s: specify one node", c)
 		}
 		if c == "run" && len(r.Argv) == 0 {
-			return errors.New("run: which command?")
+			return errors.New("run: missing command")
 		}
 	case "kill", "stop", "pause":
 		if n == 0 {
-			return fmt.Errorf("%s: which node?", c)
+			return fmt.Errorf("%s: missing node", c)
 		}
 	case "cut":
 		if n != 2 && (n != 1 || r.OneWay) {
-			return errors.New("cut: name two nodes, or one to pull its cables")
+			return errors.New("cut: specify two nodes, or one node to disconnect it")
 		}
 	case "status", "heal", "down":
 		if n > 0 {
-			return fmt.Errorf("%s is for the whole cluster", c)
+			return fmt.Errorf("%s applies to the whole cluster and takes no node", c)
 		}
 	}
 	return nil
@@ -271,19 +271,19 @@ func (p *plan) check() error {
 	}
 	switch {
 	case p.Nodes < 1 || p.Nodes > maxNodes:
-		return fmt.Errorf("up: -n is 1 to %d", maxNodes)
+		return fmt.Errorf("up: -n must be 1 to %d", maxNodes)
 	case !slices.Contains(transports, p.Transport):
-		return fmt.Errorf("up: no transport %q; there are: %s", p.Transport, strings.Join(transports, " "))
+		return fmt.Errorf("up: unknown transport %q; valid transports: %s", p.Transport, strings.Join(transports, " "))
 	case p.Links < 1 || p.Links > maxLinks:
-		return fmt.Errorf("up: --links is 1 to %d", maxLinks)
+		return fmt.Errorf("up: --links must be 1 to %d", maxLinks)
 	case p.Links > 1 && p.Transport != netns.Knet:
-		return fmt.Errorf("up: %s has one link; more need --transport knet", p.Transport)
+		return fmt.Errorf("up: %s supports one link; use --transport knet for more", p.Transport)
 	case p.TokenMS < 100 || p.TokenMS > 60000:
-		return errors.New("up: --token is 100 to 60000 (ms)")
+		return errors.New("up: --token must be 100 to 60000 (ms)")
 	}
 	for _, m := range p.Mix {
 		if m != "go" && m != "c" {
-			return fmt.Errorf("up: no daemon %q; --mix has: go c", m)
+			return fmt.Errorf("up: unknown implementation %q; --mix accepts: go c", m)
 		}
 	}
 	return nil

@@ -36,14 +36,14 @@ func (l *lab) partition(r request, say printf) error {
 			rest = append(rest, n.ID)
 		case 1:
 		default:
-			return fmt.Errorf("node %d stands in two parts", n.ID)
+			return fmt.Errorf("node %d is listed in two partitions", n.ID)
 		}
 	}
 	if rest != nil {
 		parts = append(parts, rest)
 	}
 	if len(parts) < 2 {
-		return errors.New("that is one part with all nodes; `heal` makes the network whole")
+		return errors.New("one partition contains all nodes; use `heal` to restore the network")
 	}
 	return l.change(l.network.add(fault{kind: partition, parts: parts}), say)
 }
@@ -74,7 +74,7 @@ func (l *lab) lose(r request, say printf) error {
 			return errLeaving
 		case <-end:
 			rings, _, _ := before.rings()
-			say("the ring stays for %s; %s", seconds(lossWatch), before.summary(rings))
+			say("membership unchanged for %s; %s", seconds(lossWatch), before.summary(rings))
 			return nil
 		}
 	}
@@ -82,7 +82,7 @@ func (l *lab) lose(r request, say printf) error {
 
 func (l *lab) heal(_ request, say printf) error {
 	if len(l.network) == 0 {
-		return errors.New("the network has no fault; `start` is for nodes that are down")
+		return errors.New("no network faults are active; use `start` for nodes that are down")
 	}
 	return l.change(nil, say)
 }
@@ -104,7 +104,7 @@ func (l *lab) force(w network, say printf) error {
 	l.mu.Unlock()
 	l.apply()
 	if len(w) == 0 {
-		say("the network is whole")
+		say("all network faults removed")
 	}
 	for _, line := range w.lines() {
 		if !slices.Contains(old, line) {

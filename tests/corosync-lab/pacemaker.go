@@ -26,7 +26,7 @@ func pacemakerLacks() string {
 	}
 	// In the user namespace of an ordinary user there is one user.
 	if ids, err := os.ReadFile("/proc/self/uid_map"); err != nil || !strings.Contains(string(ids), "4294967295") {
-		return "it needs the user hacluster beside root: do it as root"
+		return "the hacluster user is not available in a user namespace; run as root"
 	}
 	return ""
 }
@@ -56,7 +56,7 @@ func (l *lab) startPacemaker(say printf) error {
 				return err
 			}
 			if on = m.online(); !slices.Contains(on, n.Name) || m.DC.Name == "" {
-				return fmt.Errorf("pacemaker is online on %q, coordinator %q", on, m.DC.Name)
+				return fmt.Errorf("pacemaker is online on %q, DC %q", on, m.DC.Name)
 			}
 		}
 		return nil
@@ -109,11 +109,11 @@ func (m *monitor) online() (names []string) {
 func (l *lab) pacemaker() string {
 	nodes, err := l.pick(nil, running)
 	if err != nil {
-		return "Pacemaker: no node runs"
+		return "Pacemaker: no node is running"
 	}
 	m, err := nodes[0].monitor()
 	if err != nil {
 		return "Pacemaker: " + err.Error()
 	}
-	return fmt.Sprintf("Pacemaker: online on %s, coordinator %s, says node %d", strings.Join(m.online(), " "), m.DC.Name, nodes[0].ID)
+	return fmt.Sprintf("Pacemaker: online on %s, DC %s (reported by node %d)", strings.Join(m.online(), " "), m.DC.Name, nodes[0].ID)
 }

@@ -22,7 +22,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
 // findPlace says where the lab with this name is, or would be. A lab is for its user alone: he is root on its nodes.
 func findPlace(name string) (place, error) {
 	if !nameForm.MatchString(name) {
-		return place{}, fmt.Errorf("--name %q: letters, digits, - and _, at most 32", name)
+		return place{}, fmt.Errorf("--name %q: use at most 32 letters, digits, - and _", name)
 	}
 	uid := os.Getuid()
 	base := fmt.Sprintf("/tmp/corosync-lab-%d", uid)
@@ -42,7 +42,7 @@ func private(dir string) error {
 		return &os.PathError{Op: "open", Path: dir, Err: err}
 	}
 	if st.Mode&unix.S_IFMT != unix.S_IFDIR || st.Uid != uint32(os.Getuid()) || st.Mode&0o077 != 0 {
-		return fmt.Errorf("%s is not a directory of yours alone (mode 0700): remove it", dir)
+		return fmt.Errorf("%s must be a directory owned by you with mode 0700; remove it", dir)
 	}
 	return nil
 }
@@ -51,7 +51,7 @@ func (p place) socket() string { return filepath.Join(p.dir, "socket") }
 func (p place) log() string    { return filepath.Join(p.dir, "keeper.log") }
 
 // errTaken says that the keeper of a lab lives.
-var errTaken = errors.New("this lab has a keeper")
+var errTaken = errors.New("this lab already has a supervisor")
 
 // take makes the directory anew and locks it. The keeper inherits the lock, so it is free when the keeper is dead.
 func (p place) take() (*os.File, error) {

@@ -73,7 +73,7 @@ func (s *scene) rings() (rings [][]int, why string, minor bool) {
 			if !slices.ContainsFunc(a, func(x int) bool {
 				return slices.ContainsFunc(b, func(y int) bool { return !s.joined(x, y) })
 			}) {
-				complain(false, "nodes %s and %s have not found each other", list(a), list(b))
+				complain(false, "nodes %s and %s have not merged", list(a), list(b))
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func (s *scene) unlinked() string {
 		for peer := range s.views {
 			for l := range s.links {
 				if down := slices.Contains(s.down[id][l], peer); peer != id && down == s.network.connected(l, id, peer) {
-					return fmt.Sprintf("node %d says that link %d to node %d is %s", id, l, peer, map[bool]string{true: "down", false: "up"}[down])
+					return fmt.Sprintf("node %d reports that link %d to node %d is %s", id, l, peer, map[bool]string{true: "down", false: "up"}[down])
 				}
 			}
 		}
@@ -146,7 +146,7 @@ func (s *scene) summary(rings [][]int) string {
 	}
 	switch len(rings) {
 	case 0:
-		return "no node runs"
+		return "no node is running"
 	case 1:
 		return fmt.Sprintf("%d of %d nodes, %s", len(rings[0]), s.nodes, quorate(rings[0]))
 	}
@@ -157,32 +157,32 @@ func (s *scene) summary(rings [][]int) string {
 	return strings.Join(parts, " / ")
 }
 
-// change says what has become of the rings: "node 3 is out after 0.21 s".
+// change says what has become of the rings: "node 3 left after 0.21 s".
 func change(before, after [][]int, took time.Duration) string {
 	minus := func(a, b [][]int) []int {
 		return slices.DeleteFunc(slices.Concat(a...), func(id int) bool { return slices.Contains(slices.Concat(b...), id) })
 	}
 	same := slices.EqualFunc(before, after, slices.Equal)
 	out, in := minus(before, after), minus(after, before)
-	what := "the rings are new"
+	what := "membership changed"
 	switch {
 	case same:
-		return "the ring stays"
+		return "membership unchanged"
 	case len(after) > len(before) && len(before) > 0:
-		what = "the cluster is split"
+		what = "cluster partitioned"
 	case len(after) == 0:
-		what = "the last node is out"
+		what = "the last node left"
 	case len(before) == 0:
-		what = "the ring stands"
+		what = "ring formed"
 	case len(after) < len(before) && len(out) == 0:
-		what = "the cluster is one again"
+		what = "all partitions merged"
 		if len(after) > 1 {
-			what = "parts have merged"
+			what = "some partitions merged"
 		}
 	case len(out) > 0 && len(in) == 0:
-		what = are(out) + " out"
+		what = are(out) + " left"
 	case len(in) > 0 && len(out) == 0:
-		what = are(in) + " in"
+		what = are(in) + " joined"
 	}
 	return what + " after " + seconds(took)
 }
@@ -190,9 +190,9 @@ func change(before, after [][]int, took time.Duration) string {
 func are(ids []int) string {
 	slices.Sort(ids)
 	if len(ids) == 1 {
-		return fmt.Sprintf("node %d is", ids[0])
+		return fmt.Sprintf("node %d", ids[0])
 	}
-	return "nodes " + list(ids) + " are"
+	return "nodes " + list(ids) + ""
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }

@@ -36,14 +36,14 @@ func TestRings(t *testing.T) {
 		{name: "one knows", views: map[int]*view{1: sees("1.e 1 2 +"), 2: sees("1.a 1 2 3 +")}, why: "node 1 sees 1 2, node 2 sees 1 2 3"},
 		{name: "all know", views: map[int]*view{1: sees("1.e 1 2 +"), 2: sees("1.e 1 2 +")}, summary: "2 of 3 nodes, quorate"},
 		{name: "silent", views: map[int]*view{1: sees("1.e 1 2 +"), 2: sees("1.e 1 2 +"), 3: nil}, why: "the daemon of node 3 has no ring yet"},
-		{name: "alone", views: map[int]*view{1: sees("1.e 1 2 +"), 2: sees("1.e 1 2 +"), 3: sees("3.e 3")}, why: "nodes 1 2 and 3 have not found each other"},
+		{name: "alone", views: map[int]*view{1: sees("1.e 1 2 +"), 2: sees("1.e 1 2 +"), 3: sees("3.e 3")}, why: "nodes 1 2 and 3 have not merged"},
 		{name: "deaf", network: apart, views: map[int]*view{1: sees("1.a 1 2 3 +"), 2: sees("1.a 1 2 3 +"), 3: sees("1.a 1 2 3 +")},
 			why: "node 1 still sees node 2, which it cannot reach"},
 		{name: "deaf, settled", network: apart, views: map[int]*view{1: sees("1.e 1 3 +"), 2: sees("2.e 2"), 3: sees("1.e 1 3 +")}, summary: "1 3 quorate / 2 not quorate"},
 		{name: "deaf, all alone", network: apart, views: map[int]*view{1: sees("1.e 1"), 2: sees("2.e 2"), 3: sees("3.e 3")}, why: "nodes 1 and 3 have not"},
 		{name: "votes", views: map[int]*view{1: sees("1.e 1 2"), 2: sees("1.e 1 2")}, why: "node 1 has not counted", minor: true, summary: "2 of 3 nodes, not quorate"},
 		{name: "quorum", views: map[int]*view{1: sees("1.e 1 2"), 2: sees("1.e 1 2 +")}, why: "nodes 1 and 2 disagree on quorum"},
-		{name: "none", summary: "no node runs"},
+		{name: "none", summary: "no node is running"},
 	} {
 		s := scene{nodes: 3, links: 2, views: x.views, network: x.network}
 		rings, why, minor := s.rings()
@@ -62,16 +62,16 @@ func TestChange(t *testing.T) {
 		before, after [][]int
 		want          string
 	}{
-		{nil, whole, "the ring stands after 0.21 s"},
-		{whole, whole, "the ring stays"},
-		{whole, two, "node 3 is out after 0.21 s"},
-		{whole, [][]int{{1}}, "nodes 2 3 are out after 0.21 s"},
-		{two, whole, "node 3 is in after 0.21 s"},
-		{whole, [][]int{{1, 2}, {3}}, "the cluster is split after 0.21 s"},
-		{[][]int{{1, 2}, {3}}, whole, "the cluster is one again after 0.21 s"},
-		{[][]int{{1}, {2}, {3}}, [][]int{{1, 2}, {3}}, "parts have merged after 0.21 s"},
-		{[][]int{{1, 2}, {3}}, [][]int{{1}, {2, 3}}, "the rings are new after 0.21 s"},
-		{whole, nil, "the last node is out after 0.21 s"},
+		{nil, whole, "ring formed after 0.21 s"},
+		{whole, whole, "membership unchanged"},
+		{whole, two, "node 3 left after 0.21 s"},
+		{whole, [][]int{{1}}, "nodes 2 3 left after 0.21 s"},
+		{two, whole, "node 3 joined after 0.21 s"},
+		{whole, [][]int{{1, 2}, {3}}, "cluster partitioned after 0.21 s"},
+		{[][]int{{1, 2}, {3}}, whole, "all partitions merged after 0.21 s"},
+		{[][]int{{1}, {2}, {3}}, [][]int{{1, 2}, {3}}, "some partitions merged after 0.21 s"},
+		{[][]int{{1, 2}, {3}}, [][]int{{1}, {2, 3}}, "membership changed after 0.21 s"},
+		{whole, nil, "the last node left after 0.21 s"},
 	} {
 		if got := change(x.before, x.after, 210*time.Millisecond); got != x.want {
 			t.Errorf("%v to %v: %q, want %q", x.before, x.after, got, x.want)
@@ -91,8 +91,8 @@ func TestNetwork(t *testing.T) {
 	for _, n := range []int{2, 3} {
 		w = w.add(fault{kind: loss, nodes: []int{n}, share: 10})
 	}
-	want := "nodes 1 and 2 do not hear each other on link 0\nnode 3 does not hear node 1\nnode 4 has no cable on link 1\n" +
-		"10% of the packets are lost on their way to 2 3"
+	want := "traffic between nodes 1 and 2 is blocked on link 0\nnode 3 receives no traffic from node 1\nnode 4 is disconnected on link 1\n" +
+		"10% inbound packet loss on nodes: 2 3"
 	if got := strings.Join(w.lines(), "\n"); got != want {
 		t.Errorf("%s\nwant:\n%s", got, want)
 	}
@@ -117,31 +117,31 @@ func TestNetwork(t *testing.T) {
 func TestParse(t *testing.T) {
 	for line, want := range map[string]string{
 		"":                             "help requested",
-		"frob":                         `no command "frob"; there are: up status`,
+		"frob":                         `unknown command "frob"; valid commands: up status`,
 		"up -n 5 --name x":             "",
-		"up 5":                         "the number of nodes is -n",
-		"up -n 0":                      "-n is 1 to 64",
-		"up --transport tcp":           `no transport "tcp"; there are: knet udpu udp`,
+		"up 5":                         "use -n to set the number of nodes",
+		"up -n 0":                      "-n must be 1 to 64",
+		"up --transport tcp":           `unknown transport "tcp"; valid transports: knet udpu udp`,
 		"up --transport udp":           "",
-		"up --links 2 --transport udp": "udp has one link",
-		"up --mix go,rust":             `no daemon "rust"; --mix has: go c`,
+		"up --links 2 --transport udp": "udp supports one link",
+		"up --mix go,rust":             `unknown implementation "rust"; --mix accepts: go c`,
 		"cut 1 2 --link 0":             "",
 		"cut n1 n2":                    "",
-		"cut 1 1":                      "node 1 stands there twice",
-		"cut 1 2 --foo":                "no option -foo; there are: -link -name -one-way",
-		"cut 1 2 3":                    "name two nodes",
-		"cut --one-way 1":              "name two nodes",
-		"cut one two":                  `"one" is no node`,
+		"cut 1 1":                      "node 1 is listed twice",
+		"cut 1 2 --foo":                "unknown option -foo; valid options: -link -name -one-way",
+		"cut 1 2 3":                    "specify two nodes",
+		"cut --one-way 1":              "specify two nodes",
+		"cut one two":                  `invalid node "one"`,
 		"partition 1,2/3":              "",
-		"partition 1,2 3":              "give the parts, such as 1,2/3",
-		"loss":                         "give the share",
-		"loss NaN":                     "is no share",
+		"partition 1,2 3":              "specify the partitions, such as 1,2/3",
+		"loss":                         "specify the loss rate",
+		"loss NaN":                     "invalid loss rate",
 		"loss 10% 1 2":                 "",
 		"run 1 ls -l --name":           "",
-		"run 1":                        "which command?",
-		"shell":                        "name one node",
-		"kill":                         "which node?",
-		"status 1":                     "for the whole cluster",
+		"run 1":                        "missing command",
+		"shell":                        "specify one node",
+		"kill":                         "missing node",
+		"status 1":                     "applies to the whole cluster",
 	} {
 		_, r, err := parse(strings.Fields(line))
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {

@@ -85,7 +85,7 @@ func (l *lab) settle(before *scene, began time.Time, say printf) error {
 		if why == "" && knet {
 			switch {
 			case !l.checked(asked):
-				why = "some nodes do not tell of their links"
+				why = "some nodes do not report their link state"
 			case now.unlinked() != "":
 				why = now.unlinked()
 			}
@@ -94,7 +94,7 @@ func (l *lab) settle(before *scene, began time.Time, say printf) error {
 		if why == "" || late {
 			l.tell(before, began, say)
 			if why != "" && !minor {
-				say("not settled after %s: %s", seconds(time.Since(began)), why)
+				say("not converged after %s: %s", seconds(time.Since(began)), why)
 			}
 			return nil
 		}
@@ -146,7 +146,7 @@ func (l *lab) status() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s; up for %v\n\n", l.place.name, s.summary(rings), time.Since(l.began).Round(time.Second))
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "NODE\tDAEMON\tRING\tSEES\tQUORUM\tLINKS DOWN")
+	fmt.Fprintln(w, "NODE\tDAEMON\tRING\tMEMBERS\tQUORUM\tLINKS DOWN")
 	l.mu.Lock()
 	for _, n := range l.nodes {
 		ring, sees, quorate, down := "-", "-", "-", "-"

@@ -24,7 +24,7 @@ const (
 )
 
 func main() {
-	member := flag.Bool("member", false, "be a member of the group (used by the demo itself)")
+	member := flag.Bool("member", false, "run as a group member (internal)")
 	bin := flag.String("bin", "build", "directory of the daemon and the tools")
 	single := flag.Bool("single", false, "one node without namespaces")
 	cluster := flag.Bool("cluster", false, "fail where namespaces are unavailable, instead of running one node")
@@ -38,7 +38,7 @@ func main() {
 		os.Exit(1)
 	}
 	if *single && *cluster {
-		fmt.Fprintln(os.Stderr, "demo: -single and -cluster exclude each other")
+		fmt.Fprintln(os.Stderr, "demo: -single and -cluster are mutually exclusive")
 		os.Exit(2)
 	}
 	if *single {
@@ -50,7 +50,7 @@ func main() {
 				fmt.Fprintln(os.Stderr, "demo: cannot run a cluster:", why)
 				return 1
 			}
-			fmt.Printf("No namespaces here (%s): one node on the loopback interface instead of three.\n\n", why)
+			fmt.Printf("Namespaces are unavailable (%s): running one node on the loopback interface instead of three.\n\n", why)
 			return runSingle()
 		}
 		return onStage(func(s *stage) { runCluster(s, dir) })
@@ -68,7 +68,7 @@ func runCluster(s *stage, bin string) {
 		Totem:  []netns.KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}},
 		Daemon: netns.Daemon{Name: "corosync-go", Path: filepath.Join(bin, "corosync")}, Tools: bin,
 	}
-	s.title("Three nodes on this machine, each with its own networks, files and processes. Two cables each, encrypted:")
+	s.title("Three nodes in separate network, mount and PID namespaces, with two encrypted links each:")
 	s.text(opt.Conf())
 	c := netns.New(s, opt)
 	key := make([]byte, 256) // corosync-keygen makes it for a real cluster
@@ -84,7 +84,7 @@ func runCluster(s *stage, bin string) {
 	began := time.Now()
 	c.UpAndFormed(waitForm)
 	c.WaitQuorate(waitForm, true)
-	s.line("one quorate ring of all after %v", since(began))
+	s.line("all nodes formed a quorate ring after %v", since(began))
 	s.text(c.Node(1).Exec(filepath.Join(bin, "corosync-quorumtool"), "-s"))
 
 	s.title("A client on every node joins a process group, and all send for %v", sendFor)
@@ -96,7 +96,7 @@ func runCluster(s *stage, bin string) {
 		s.await(m, "complete", waitForm)
 	}
 	time.Sleep(cutAfter)
-	s.title("Meanwhile, pull the first cable of node %d", loser)
+	s.title("Meanwhile, take down the first link of node %d", loser)
 	c.SetLink(0, loser, false)
 	order := make([]string, nodes)
 	for i, m := range members {
@@ -105,20 +105,20 @@ func runCluster(s *stage, bin string) {
 	}
 	for _, o := range order[1:] {
 		if o != order[0] {
-			s.Fatal("the nodes saw different orders")
+			s.Fatal("the nodes delivered the messages in different orders")
 		}
 	}
 	for i, m := range members {
 		s.line("node %d: longest pause %s", i+1, s.await(m, "pause ", waitDeliver))
 		if strings.Contains(m.Output(), "left ") {
-			s.Fatalf("node %d saw a change of the membership", i+1)
+			s.Fatalf("node %d saw a membership change", i+1)
 		}
 	}
-	s.line("all messages arrived on all nodes in one order, and nobody left")
+	s.line("all nodes delivered all messages in the same total order, with no membership change")
 	s.text(c.Node(1).Exec(filepath.Join(bin, "corosync-cfgtool"), "-s"))
 	c.SetLink(0, loser, true)
 
-	s.title("Cut the power of node %d", victim)
+	s.title("Power off node %d", victim)
 	began = time.Now()
 	c.Node(victim).PowerOff()
 	for i, m := range members {
@@ -130,15 +130,15 @@ func runCluster(s *stage, bin string) {
 	}
 	s.text(c.Node(1).Exec(filepath.Join(bin, "corosync-quorumtool"), "-s"))
 
-	s.title("Start node %d again", victim)
+	s.title("Restart node %d", victim)
 	began = time.Now()
 	c.Start(victim)
 	c.WaitRing(waitForm)
 	c.WaitQuorate(waitForm, true)
-	s.line("one quorate ring of all again after %v", since(began))
+	s.line("all nodes are back in a quorate ring after %v", since(began))
 	s.text(c.Node(victim).Exec(filepath.Join(bin, "corosync-cfgtool"), "-n"))
 
-	s.title("Stop the nodes in order")
+	s.title("Shut down the nodes cleanly")
 	for _, n := range c.Nodes {
 		n.Stop()
 		s.line("node %d has left", n.ID)

@@ -39,7 +39,7 @@ func runMember(args []string) int {
 
 func member(args []string) error {
 	if len(args) != 2 {
-		return errors.New("want the number of members and for how long they send")
+		return errors.New("want the number of members and the send duration")
 	}
 	members, err := strconv.Atoi(args[0])
 	if err != nil {

@@ -146,6 +146,6 @@ func talk(ctx context.Context) error {
 			return err
 		}
 	}
-	fmt.Printf("  %d messages to a process group came back in order after %v\n", got, since(began))
+	fmt.Printf("  %d messages to a process group were delivered in order in %v\n", got, since(began))
 	return <-sent
 }

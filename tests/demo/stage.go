@@ -60,7 +60,7 @@ func (s *stage) await(p *netns.Proc, prefix string, d time.Duration) string {
 		}
 		select {
 		case <-p.Done():
-			s.Fatalf("the member has ended: %s", p.Output())
+			s.Fatalf("the group member exited: %s", p.Output())
 		case <-time.After(time.Millisecond):
 		}
 	}

@@ -112,7 +112,7 @@ func TestComponent(t *testing.T) {
 	before := ringLine(c.Node(1))
 	for id := 1; id <= 3; id++ {
 		on(id, "done: kv", cfgtool, "--unload", "kv")
-		if out, err := c.Node(id).Try(kv, "get", "colour"); err == nil || !strings.Contains(out, "does not run") {
+		if out, err := c.Node(id).Try(kv, "get", "colour"); err == nil || !strings.Contains(out, "is not running on this node") {
 			t.Errorf("after its end: %s %v", out, err)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func main() {
-	tool.Main("corosync-blackbox", "print the recent messages of the daemon", func(ctx context.Context, env *tool.Env) int {
+	tool.Main("corosync-blackbox", "dump and print the daemon's flight recorder", func(ctx context.Context, env *tool.Env) int {
 		return blackbox.Run(ctx, env, tool.Daemon(), blackbox.Dump, time.Now)
 	})
 }

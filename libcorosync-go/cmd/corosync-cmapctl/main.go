@@ -9,7 +9,7 @@ import (
 )
 
 func main() {
-	tool.Main("corosync-cmapctl", "view and change the map of keys", func(ctx context.Context, env *tool.Env) int {
+	tool.Main("corosync-cmapctl", "read and change the cmap database", func(ctx context.Context, env *tool.Env) int {
 		return cmapctl.Run(ctx, env, tool.Daemon())
 	})
 }

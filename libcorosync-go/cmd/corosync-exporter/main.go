@@ -20,17 +20,17 @@ import (
 func main() {
 	app := &cli.App{
 		Name:            "corosync-exporter",
-		Usage:           "metrics of the cluster engine for Prometheus",
+		Usage:           "export corosync metrics to Prometheus",
 		Version:         tool.Version,
 		HideHelpCommand: true,
 		Flags: []cli.Flag{
 			&cli.StringFlag{
 				Name: "listen", Value: "127.0.0.1:10405",
-				Usage: "`ADDRESS:PORT` to answer on; :10405 is all addresses",
+				Usage: "listen on `ADDRESS:PORT`; :10405 listens on all addresses",
 			},
 			&cli.DurationFlag{
 				Name: "timeout", Value: 4 * time.Second,
-				Usage: "`TIME` after which a scrape is answered without the daemon",
+				Usage: "wait at most `DURATION` for the daemon in each scrape",
 			},
 		},
 		Action: run,
@@ -43,11 +43,11 @@ func main() {
 
 func run(c *cli.Context) error {
 	if c.Args().Present() {
-		return fmt.Errorf("unknown argument %q, see corosync-exporter --help", c.Args().First())
+		return fmt.Errorf("unexpected argument %q; see corosync-exporter --help", c.Args().First())
 	}
 	timeout := c.Duration("timeout")
 	if timeout <= 0 {
-		return errors.New("--timeout must be longer than 0")
+		return errors.New("--timeout must be positive")
 	}
 	ctx, stop := signal.NotifyContext(c.Context, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()

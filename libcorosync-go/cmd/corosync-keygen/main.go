@@ -7,5 +7,5 @@ import (
 )
 
 func main() {
-	tool.Main("corosync-keygen", "generate a key for the network of the cluster", keygen.Run)
+	tool.Main("corosync-keygen", "generate the key that authenticates and encrypts cluster traffic", keygen.Run)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 func main() {
-	tool.Main("corosync-notifyd", "report what happens in the cluster", func(ctx context.Context, env *tool.Env) int {
+	tool.Main("corosync-notifyd", "report cluster events to syslog, D-Bus and SNMP", func(ctx context.Context, env *tool.Env) int {
 		return notifyd.Run(ctx, env, tool.Daemon(), notifyd.Host())
 	})
 }

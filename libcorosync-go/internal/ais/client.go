@@ -39,7 +39,7 @@ func Dial(ctx context.Context, s Service) (*Client, error) {
 	main, err := c.dial(ctx)
 	if err != nil {
 		return nil, call.Failed(err, call.Reasons{
-			cserr.NotSupported: "the service does not run on this node: corosync-cfgtool --load openais_" + s.Name + " starts it",
+			cserr.NotSupported: "the service is not running on this node: corosync-cfgtool --load openais_" + s.Name + " starts it",
 		}, "%s: connect", s.Name)
 	}
 	c.main = main
@@ -57,10 +57,10 @@ func (c *Client) dial(ctx context.Context) (*conn.Conn, error) {
 // Reasons are those that all services have in common, and own ones.
 func Reasons(own call.Reasons) call.Reasons {
 	all := call.Reasons{
-		call.NotRunning:   "the service has ended",
-		cserr.TryAgain:    "this part of the cluster has no quorum, or the service waits for a node",
-		cserr.Timeout:     "this part of the cluster has just lost its quorum, and nobody knows whether it was done",
-		cserr.NoResources: "the service is full",
+		call.NotRunning:   "the service exited",
+		cserr.TryAgain:    "this partition has no quorum, or the service is waiting for a node",
+		cserr.Timeout:     "this partition lost quorum; the outcome of the request is unknown",
+		cserr.NoResources: "the service is out of resources",
 		cserr.NameTooLong: fmt.Sprintf("the name has more than %d bytes", NameMax),
 	}
 	maps.Copy(all, own)
@@ -124,7 +124,7 @@ func (c *Client) giveBack(line *conn.Conn, whole bool) {
 func (c *Client) Run(ctx context.Context, handle func(event Answer) error) error {
 	return call.Run(ctx, func(ctx context.Context, mode conn.Mode) error {
 		err := c.main.Dispatch(ctx, mode, func(b []byte) error { return handle(Answer(b)) })
-		return call.Failed(err, call.Reasons{call.NotRunning: "the service has ended"}, "%s: wait for events", c.service.Name)
+		return call.Failed(err, call.Reasons{call.NotRunning: "the service exited"}, "%s: wait for events", c.service.Name)
 	})
 }
 

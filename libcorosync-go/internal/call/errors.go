@@ -27,16 +27,16 @@ const NotRunning cserr.Error = 0
 // usual are the reasons of all calls.
 var usual = Reasons{
 	NotRunning:         conn.ErrNotRunning.Error(),
-	cserr.TryAgain:     "the daemon cannot do it now, try again",
+	cserr.TryAgain:     "temporarily unavailable; try again",
 	cserr.InvalidParam: "invalid argument",
-	cserr.BadHandle:    "closed already",
+	cserr.BadHandle:    "already closed",
 	cserr.Busy:         "the daemon is busy with another request",
 	cserr.Access:       "permission denied",
 	cserr.NotExist:     "does not exist",
 	cserr.NameTooLong:  "the name is too long",
-	cserr.Exist:        "exists already",
-	cserr.NoSections:   "no more",
-	cserr.NotSupported: "the daemon does not support it",
+	cserr.Exist:        "already exists",
+	cserr.NoSections:   "no more entries",
+	cserr.NotSupported: "not supported by the daemon",
 	cserr.TooBig:       "too long",
 }
 
@@ -44,7 +44,7 @@ var usual = Reasons{
 func connecting(service Reasons) Reasons {
 	all := Reasons{
 		cserr.TryAgain: "the daemon is starting, try again",
-		cserr.Access:   "the daemon does not serve this user: see uidgid in corosync.conf",
+		cserr.Access:   "permission denied: see uidgid in corosync.conf",
 	}
 	maps.Copy(all, service)
 	return all
@@ -52,7 +52,7 @@ func connecting(service Reasons) Reasons {
 
 // Dispatching are the reasons of a dispatch that fails.
 var Dispatching = Reasons{
-	cserr.TryAgain: "none now",
+	cserr.TryAgain: "no events pending",
 	cserr.Busy:     "a callback is running",
 }
 

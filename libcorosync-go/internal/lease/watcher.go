@@ -23,7 +23,7 @@ const (
 )
 
 // ErrEnded is returned by Acquire once the watcher has ended.
-var ErrEnded = errors.New("the lease has ended")
+var ErrEnded = errors.New("the lease expired")
 
 // Watcher polls the lease over a client's connection. It ends when the deadline passes while the client owns something,
 // when the connection fails, or with Stop.

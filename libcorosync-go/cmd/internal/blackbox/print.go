@@ -44,7 +44,7 @@ func load(r io.Reader) (*ring, error) {
 		return nil, err
 	}
 	if len(b) > largestFile {
-		return nil, fmt.Errorf("larger than %d bytes, no flight data", largestFile)
+		return nil, fmt.Errorf("not a blackbox file: larger than %d bytes", largestFile)
 	}
 	ne := binary.NativeEndian
 	word := func(i int) uint32 { return ne.Uint32(b[4*i:]) }
@@ -59,7 +59,7 @@ func load(r io.Reader) (*ring, error) {
 		}
 	}
 	if len(b) < 5*4 {
-		return nil, errors.New("no flight data: the file is too short")
+		return nil, errors.New("not a blackbox file: too short")
 	}
 	size, write, read, version, sum := word(0), word(1), word(2), word(3), word(4)
 	b = b[5*4:]

@@ -42,7 +42,7 @@ func daemon(transport string) *tooltest.Daemon {
 func TestUnheard(t *testing.T) {
 	d := daemon("udpu")
 	d.Keys["runtime.totem.unheard"] = cmap.Of("node 1 does not hear node 2")
-	if r := d.Run(Run, "cfgtool -n", ""); !strings.HasSuffix(r.Stdout, "\n\nNot all nodes hear each other: node 1 does not hear node 2\n") {
+	if r := d.Run(Run, "cfgtool -n", ""); !strings.HasSuffix(r.Stdout, "\n\nPartial partition: node 1 does not hear node 2\n") {
 		t.Errorf("%+v", r)
 	}
 }

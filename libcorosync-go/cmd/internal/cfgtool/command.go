@@ -15,7 +15,7 @@ import (
 // commandTimeout exceeds the daemon's own timeouts for replacing itself and then its services.
 const commandTimeout = 3 * time.Minute
 
-var errUnsupported = errors.New("this daemon cannot do that while it runs")
+var errUnsupported = errors.New("the running daemon does not support this operation")
 
 // final reports whether a status ends a command.
 func final(status string) bool { return strings.HasPrefix(status, "done:") || failed(status) }
@@ -34,11 +34,11 @@ func (r *run) withMap(ctx context.Context, f func(*cmap.Client) error) int {
 	case err == nil:
 		return tool.Success
 	case errors.Is(err, errUnsupported):
-		r.Errorf("This daemon cannot do that while it runs\n")
+		r.Errorf("The running daemon does not support this operation\n")
 	case errors.Is(err, cserr.Access):
-		r.Errorf("Only root may do that. Error %s\n", tool.Text(err))
+		r.Errorf("This operation requires root. Error %s\n", tool.Text(err))
 	default:
-		r.Errorf("The daemon has not answered. Error %s\n", tool.Text(err))
+		r.Errorf("No response from the daemon. Error %s\n", tool.Text(err))
 	}
 	return tool.Failure
 }

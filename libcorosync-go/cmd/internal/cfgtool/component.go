@@ -25,7 +25,7 @@ const (
 func (r *run) component(verb string) func(context.Context) int {
 	return func(ctx context.Context) int {
 		if len(r.operands) == 0 {
-			r.Errorf("--%s needs the name of a service\n", verb)
+			r.Errorf("--%s requires a service name\n", verb)
 			return tool.Failure
 		}
 		program := absolute(strings.Join(r.operands[1:], " "))
@@ -63,7 +63,7 @@ func (r *run) components(ctx context.Context) int {
 	values := map[string]string{}
 	for e, err := range keys.All(ctx, keyComponents) {
 		if err != nil {
-			r.Errorf("Could not read the map. Error %s\n", tool.Text(err))
+			r.Errorf("Could not read cmap. Error %s\n", tool.Text(err))
 			return tool.Failure
 		}
 		key := strings.TrimPrefix(e.Key, keyComponents)

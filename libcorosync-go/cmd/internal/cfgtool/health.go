@@ -54,7 +54,7 @@ func (h componentHealth) notes(name string) string {
 		text += fmt.Sprintf("%s: %s\n", name, tool.Printable(h.Problem))
 	}
 	if len(h.WaitingFor) > 0 {
-		text += fmt.Sprintf("%s: if that state is gone for good, run corosync-cfgtool --force-primary %[1]s\n", name)
+		text += fmt.Sprintf("%s: if that state is permanently lost, run corosync-cfgtool --force-primary %[1]s\n", name)
 	}
 	if h.DivergedFile != "" {
 		text += fmt.Sprintf("%s: a diverged state was saved to %s\n", name, tool.Printable(h.DivergedFile))

@@ -132,7 +132,7 @@ func (r *run) nodeStatus(ctx context.Context) int {
 		r.Printf("\n")
 	}
 	if cl.unheard != "" {
-		r.Printf("Not all nodes hear each other: %s\n", cl.unheard)
+		r.Printf("Partial partition: %s\n", cl.unheard)
 	}
 	return tool.Success
 }

@@ -51,7 +51,7 @@ func New(services tool.Services, timeout time.Duration, log *log.Logger) *Export
 	return &Exporter{timeout: timeout, fresh: usualFresh, log: log, source: source{services: services}}
 }
 
-var errLate = errors.New("it does not answer in time, as when it stands still or lacks processor time")
+var errLate = errors.New("the request timed out; the daemon may be stalled or short of CPU time")
 
 // read returns the latest reading if it is fresh, or else a new one.
 func (e *Exporter) read() (*reading, error) {
@@ -94,9 +94,9 @@ func (e *Exporter) run(r, before *result) {
 	}
 	news := before == nil || fmt.Sprint(before.err) != fmt.Sprint(r.err)
 	if news && r.err != nil {
-		e.log.Printf("no metrics of the daemon: %v", r.err)
+		e.log.Printf("cannot scrape the daemon: %v", r.err)
 	} else if news {
-		e.log.Printf("the daemon answers: node %d of cluster %q", r.local, r.cluster)
+		e.log.Printf("connected to the daemon: node %d of cluster %q", r.local, r.cluster)
 	}
 	r.at = time.Now()
 	close(r.done)
@@ -145,12 +145,12 @@ var page = template.Must(template.New("").Parse(`<!DOCTYPE html>
 <meta name="viewport" content="width=device-width">
 <title>corosync-exporter</title>
 <h1>corosync-exporter</h1>
-{{if .}}<p><strong>There are no metrics of the daemon:</strong> {{.}}.
-{{else}}<p>The daemon of this node answers.
+{{if .}}<p><strong>Cannot scrape the daemon:</strong> {{.}}.
+{{else}}<p>The local daemon is responding.
 {{end}}<p><a href="metrics">Metrics</a> for Prometheus.
-<p>Whoever can read this page can read names, addresses and votes of the nodes, the state of
-their links, and the names of the programs that use the cluster. Nothing can be changed here.
-<p>See corosync-exporter(8) for dashboard and alerts.
+<p>Anyone with access to this port can read the names, addresses and votes of the nodes, the state of
+their links, and the names of IPC clients. The exporter is read-only.
+<p>See corosync-exporter(8) for the dashboard and alert rules.
 </html>
 `))
 

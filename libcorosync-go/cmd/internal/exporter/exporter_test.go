@@ -211,13 +211,13 @@ func TestDaemonComesAndGoes(t *testing.T) {
 		}
 	}
 	expect("it starts", "0")
-	if p := get(e.Handler(), "/"); !strings.Contains(p, "no metrics of the daemon") {
+	if p := get(e.Handler(), "/"); !strings.Contains(p, "Cannot scrape the daemon") {
 		t.Errorf("the page gives no reason:\n%s", p)
 	}
 	d.Refuse["votequorum"] = []cserr.Error{cserr.TryAgain}
 	expect("it has no votes yet", "0")
 	expect("it runs", "1")
-	if p := get(e.Handler(), "/"); !strings.Contains(p, "answers") {
+	if p := get(e.Handler(), "/"); !strings.Contains(p, "is responding") {
 		t.Errorf("the page:\n%s", p)
 	}
 	d.DieMap(cmap.Stats)

@@ -68,14 +68,14 @@ func (k *Keeper) run(o Options, theirs *os.File) error {
 	err := cmd.Start()
 	_ = theirs.Close()
 	if err != nil {
-		return fmt.Errorf("cannot start its keeper: %w", err)
+		return fmt.Errorf("cannot start its supervisor process: %w", err)
 	}
 	group := k.listen(o.Failed)
 	if err := cmd.Wait(); err != nil {
 		if group > 0 { // all that can still be found of the tree
 			_ = unix.Kill(-group, unix.SIGKILL)
 		}
-		return fmt.Errorf("its keeper has failed: %w", err)
+		return fmt.Errorf("its supervisor process failed: %w", err)
 	}
 	return errors.New("the lease was not renewed in time")
 }

@@ -174,7 +174,7 @@ func (m *manager) watch() {
 		return
 	}
 	if !m.host.server.Cluster().Quorum {
-		m.halt("there is no quorum")
+		m.halt("quorum was lost")
 		return
 	}
 	lives, joined := m.plan.Lives(m.agent.local.Client())
@@ -210,7 +210,7 @@ func (m *manager) join() {
 	}
 	m.seen = text
 	if m.text != "" && text != m.text {
-		m.warn("the configuration of this node differs from that of the others, which counts")
+		m.warn("the local configuration differs from the cluster's; using the cluster's")
 	}
 	if !known {
 		m.warn("this node runs no components: no saAmfNodeClmNode is %s", strings.Join(m.names, " or "))
@@ -305,13 +305,13 @@ func (m *manager) begin(l amf.Life, r *running) {
 		err = m.keep(l, r, cmd)
 	}
 	if err != nil {
-		m.warn("%s is not started: %v", l.Name, err)
+		m.warn("%s failed to start: %v", l.Name, err)
 		m.fail(l.Name, l.Number, amf.NoRecommendation)
 		return
 	}
 	m.host.after(l.StartTime, func() {
 		if r.life.Number == l.Number && m.presence(l.Name) == amf.Starting {
-			m.warn("%s has not registered within %v", l.Name, l.StartTime)
+			m.warn("%s did not register within %v", l.Name, l.StartTime)
 			m.fail(l.Name, l.Number, amf.NoRecommendation)
 		}
 	})
@@ -337,7 +337,7 @@ func (m *manager) end(c *amf.Component, r *running, done func()) {
 		err := m.launcher.clean(c, k)
 		m.host.server.Do(func() {
 			if err != nil {
-				m.warn("the command that cleans %s: %v", c.Name, err)
+				m.warn("the cleanup command of %s failed: %v", c.Name, err)
 			}
 			r.busy, r.ending, r.client = false, nil, nil
 			clear(r.tokens)
@@ -358,7 +358,7 @@ func (m *manager) halt(reason string) {
 		}
 		r.keeper.Kill()
 		if l := r.life; !r.busy {
-			m.warn("%s is ended: %s", l.Name, reason)
+			m.warn("%s is being terminated: %s", l.Name, reason)
 			m.end(l.Component, r, func() { m.fail(l.Name, l.Number, amf.ComponentRestart) })
 		}
 	}
@@ -476,7 +476,7 @@ func (m *manager) assign(c *client, e amf.Event) {
 	}
 	m.host.after(l.AnswerTime, func() {
 		if m.plan.Owes(e.Component, e.Call) {
-			m.warn("%s has not answered within %v", e.Component, l.AnswerTime)
+			m.warn("%s did not respond within %v", e.Component, l.AnswerTime)
 			m.fail(l.Name, l.Number, amf.NoRecommendation)
 		}
 	})

@@ -60,13 +60,13 @@ func (m *manager) startCheck(c *client, component, key string, by uint32, recove
 func (m *manager) arm(k *check) {
 	k.end = m.host.after(k.Period, func() {
 		if k.by == byComponent {
-			m.unhealthy(k, "has not confirmed its health within %v", k.Period)
+			m.unhealthy(k, "did not confirm its health check within %v", k.Period)
 			return
 		}
 		m.last++
 		k.call = checkCall | m.last
 		k.client.tell(reply(amfCheck, cserr.OK, 336).u64(24, k.call).name(32, []byte(k.life.Name)).name(296, []byte(k.Key)))
-		k.end = m.host.after(k.Duration, func() { m.unhealthy(k, "has not answered a health check within %v", k.Duration) })
+		k.end = m.host.after(k.Duration, func() { m.unhealthy(k, "did not respond to a health check within %v", k.Duration) })
 	})
 }
 
@@ -91,7 +91,7 @@ func (m *manager) checked(call uint64, result cserr.Error) cserr.Error {
 			continue
 		}
 		if k.call = 0; result != cserr.OK {
-			m.unhealthy(k, "is not healthy: %v", result)
+			m.unhealthy(k, "failed a health check: %v", result)
 			return cserr.OK
 		}
 		k.end()
@@ -113,7 +113,7 @@ func (m *manager) confirm(component, key string, result cserr.Error) cserr.Error
 	case k.by != byComponent:
 		return cserr.InvalidParam
 	case result != cserr.OK:
-		m.unhealthy(k, "is not healthy: %v", result)
+		m.unhealthy(k, "failed a health check: %v", result)
 	default:
 		k.end()
 		m.arm(k)

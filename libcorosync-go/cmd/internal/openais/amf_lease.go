@@ -46,7 +46,7 @@ func (m *manager) renewed() {
 // revoked also disconnects the components, which notifies those that this process has no permission to kill.
 func (m *manager) revoked() {
 	m.deadline, m.deferred = 0, nil
-	m.halt("the lease has ended")
+	m.halt("the lease expired")
 	for _, r := range m.running {
 		if c := r.client; c != nil {
 			m.host.after(killLead, func() { m.host.out.Drop(c.id) })
@@ -71,9 +71,9 @@ func (m *manager) keep(l amf.Life, r *running, cmd *exec.Cmd) error {
 		Name: l.Name, Command: cmd, Deadline: m.deadline - killLead,
 		Failed: func(status int) {
 			starting := func() bool { return m.presence(l.Name) == amf.Starting }
-			report(starting, "has ended with status %d before it has registered", status)
+			report(starting, "exited with status %d before registering", status)
 		},
-		Lost: func(err error) { report(func() bool { return true }, "is ended: %v", err) },
+		Lost: func(err error) { report(func() bool { return true }, "was terminated: %v", err) },
 	})
 	r.keeper = k
 	return err

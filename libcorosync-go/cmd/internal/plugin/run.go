@@ -95,8 +95,8 @@ func Run(ctx context.Context, set Settings) error {
 	if err != nil {
 		return err
 	}
-	go func() { end(fmt.Errorf("the daemon has ended: %w", s.group.Run(life))) }()
-	go func() { end(fmt.Errorf("the daemon has ended: %w", votes.Run(life))) }()
+	go func() { end(fmt.Errorf("lost the connection to the daemon: %w", s.group.Run(life))) }()
+	go func() { end(fmt.Errorf("lost the connection to the daemon: %w", votes.Run(life))) }()
 	if err := errors.Join(votes.TrackStart(ctx, quorum.TrackChanges), s.join(ctx)); err != nil {
 		return err
 	}
@@ -168,7 +168,7 @@ func (s *server) start(ctx context.Context, end context.CancelCauseFunc) (*os.Fi
 	if serve := native[s.set.Name]; serve != nil {
 		go func() {
 			defer theirs.Close()
-			end(fmt.Errorf("%s has ended: %w", s.set.Name, serve(theirs)))
+			end(fmt.Errorf("%s exited: %w", s.set.Name, serve(theirs)))
 		}()
 		return ours, nil
 	}
@@ -179,13 +179,13 @@ func (s *server) start(ctx context.Context, end context.CancelCauseFunc) (*os.Fi
 		ours.Close()
 		return nil, err
 	}
-	go func() { end(fmt.Errorf("the plug-in %s has ended: %w", s.set.Name, reason(cmd.Wait()))) }()
+	go func() { end(fmt.Errorf("the plug-in %s exited: %w", s.set.Name, reason(cmd.Wait()))) }()
 	return ours, nil
 }
 
 func reason(err error) error {
 	if err == nil {
-		return errors.New("without an error")
+		return errors.New("no error reported")
 	}
 	return err
 }
@@ -217,7 +217,7 @@ func (s *server) greet(ctx context.Context, line *os.File) (service uint32, err 
 	for {
 		m, err := readFrame(in)
 		if err != nil {
-			return 0, fmt.Errorf("the plug-in %s does not start: %w", s.set.Name, err)
+			return 0, fmt.Errorf("the plug-in %s failed to start: %w", s.set.Name, err)
 		}
 		if m.kind == fromReady && len(m.body) >= 120 {
 			s.round.engines, s.inquorate, s.flow = m.number, ne.Uint32(m.body[4:]) != 0, m.body[120:]
@@ -238,7 +238,7 @@ func (s *server) hear(line *os.File) error {
 	for {
 		m, err := readFrame(in)
 		if err != nil {
-			return fmt.Errorf("the plug-in %s has ended: %w", s.set.Name, err)
+			return fmt.Errorf("the plug-in %s exited: %w", s.set.Name, err)
 		}
 		s.heard(m)
 	}
@@ -389,7 +389,7 @@ func FromEnvironment(args []string) (set Settings, err error) {
 		set.Directory = args[1]
 	}
 	if set.Name == "" || len(args) > 2 {
-		return set, errors.New("usage: corosync-plugin NAME [DIRECTORY]; NAME is as openais_ckpt, DIRECTORY has the files *.lcrso")
+		return set, errors.New("usage: corosync-plugin NAME [DIRECTORY]; see --help")
 	}
 	if _, ok := openais.Number(set.Name); native[set.Name] != nil || ok && len(args) < 2 && os.Getenv("COROSYNC_COMPONENT_FILE") == "" {
 		return set, nil

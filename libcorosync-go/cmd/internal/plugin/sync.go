@@ -51,7 +51,7 @@ type held struct {
 // maxHeld bounds the messages that wait.
 const maxHeld = 1 << 16
 
-var errHeld = errors.New("too many messages wait for the end of a synchronisation")
+var errHeld = errors.New("too many messages queued during synchronization")
 
 func nodes(list []member) []uint32 {
 	ids := make([]uint32, 0, len(list))

@@ -60,7 +60,7 @@ type message struct {
 	body   []byte
 }
 
-var errFrame = errors.New("the plug-in's process sends nonsense")
+var errFrame = errors.New("malformed message from the plug-in process")
 
 func readFrame(in io.Reader) (m message, err error) {
 	var head [frameHead]byte

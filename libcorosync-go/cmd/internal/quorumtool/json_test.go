@@ -103,7 +103,7 @@ func TestJSONFailures(t *testing.T) {
 		{free, "quorumtool -W q --output json", tooltest.Result{Stderr: "\nQuorum is not configured - cannot monitor\n", Code: 1}},
 		{refused, "quorumtool --output json", tooltest.Result{Stderr: "Cannot initialize CMAP service\n", Code: 1}},
 		{daemon(), "quorumtool -e 5 --output json", tooltest.Result{}},
-		{daemon(), "quorumtool --output xml", tooltest.Result{Stderr: "--output can be text or json, not \"xml\"\n", Code: 1}},
+		{daemon(), "quorumtool --output xml", tooltest.Result{Stderr: "--output must be text or json, not \"xml\"\n", Code: 1}},
 	} {
 		if r := test.daemon.Run(start, test.line, ""); r != test.want {
 			t.Errorf("%s: %+v", test.line, r)

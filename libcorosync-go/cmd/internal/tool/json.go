@@ -22,7 +22,7 @@ func (e *Env) SetOutput(word string) bool {
 		e.JSON = word == "json"
 		return true
 	}
-	e.Errorf("--output can be text or json, not %q\n", word)
+	e.Errorf("--output must be text or json, not %q\n", word)
 	return false
 }
 

@@ -23,7 +23,7 @@ type store struct {
 func (s *store) Change(by component.Client, change []byte) []byte {
 	var words []string
 	if err := json.Unmarshal(change, &words); err != nil || len(words) == 0 {
-		return []byte("not understood")
+		return []byte("invalid request")
 	}
 	switch {
 	case words[0] == "watch":
@@ -43,7 +43,7 @@ func (s *store) Change(by component.Client, change []byte) []byte {
 func (s *store) Ask(question []byte) []byte {
 	var words []string
 	if err := json.Unmarshal(question, &words); err != nil || len(words) == 0 {
-		return []byte("not understood")
+		return []byte("invalid request")
 	}
 	if words[0] == "get" && len(words) == 2 {
 		return []byte(s.values[words[1]])

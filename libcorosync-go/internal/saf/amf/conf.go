@@ -30,7 +30,7 @@ func lines(text string) (*entry, error) {
 		switch {
 		case line == "" || line[0] == '#':
 		case line == "}" && top == root:
-			return nil, fmt.Errorf("%d: } closes nothing", number)
+			return nil, fmt.Errorf("%d: unmatched }", number)
 		case line == "}":
 			open = open[:len(open)-1]
 		default:
@@ -87,7 +87,7 @@ func (s *section) take(key string, block bool) (list []*entry, values []string) 
 	for _, e := range s.entries {
 		if k, v, _ := strings.Cut(e.text, "="); strings.TrimSpace(k) == key {
 			if e.block != block {
-				s.fail(e.line, "%s is a block in braces: %t", key, block)
+				s.fail(e.line, "%s has the wrong form (block expected: %t)", key, block)
 				continue
 			}
 			list, values = append(list, e), append(values, strings.TrimSpace(v))
@@ -103,7 +103,7 @@ func (s *section) text(key, missing string) (value string, line int) {
 		return missing, s.line
 	}
 	if len(list) > 1 {
-		s.fail(list[1].line, "%s is there already", key)
+		s.fail(list[1].line, "%s is defined twice", key)
 	}
 	return values[0], list[0].line
 }
@@ -120,7 +120,7 @@ func (s *section) number(key string, missing, least, most int) int {
 	v, line := s.text(key, strconv.Itoa(missing))
 	n, err := strconv.Atoi(v)
 	if err != nil || n < least || n > most {
-		s.fail(line, "%s is %q, allowed are numbers from %d to %d", key, v, least, most)
+		s.fail(line, "%s is %q, want a number from %d to %d", key, v, least, most)
 	}
 	return n
 }
@@ -130,7 +130,7 @@ func (s *section) choice(key string, values ...string) int {
 	v, line := s.text(key, values[0])
 	i := slices.Index(values, v)
 	if i < 0 {
-		s.fail(line, "%s is %q, allowed are %s", key, v, strings.Join(values, ", "))
+		s.fail(line, "%s is %q, want one of: %s", key, v, strings.Join(values, ", "))
 		return 0
 	}
 	return i
@@ -144,7 +144,7 @@ func (s *section) blocks(key string) (list []*section, names []string) {
 			s.fail(e.line, "%s needs a name without spaces, commas and =", key)
 		}
 		if slices.Contains(names[:i], names[i]) {
-			s.fail(e.line, "%s %s is there already", key, names[i])
+			s.fail(e.line, "%s %s is defined twice", key, names[i])
 		}
 		list = append(list, newSection(e, key+" "+names[i], s.problem))
 	}
@@ -157,7 +157,7 @@ func (s *section) list(key string) (values []string) {
 	for _, e := range entries {
 		for _, v := range e.inner {
 			if v.block {
-				s.fail(v.line, "%s has values, no blocks", key)
+				s.fail(v.line, "%s must contain values, not blocks", key)
 			}
 			values = append(values, v.text)
 		}
@@ -177,7 +177,7 @@ func (s *section) done() {
 	for _, e := range s.entries {
 		key, _, _ := strings.Cut(e.text, "=")
 		if key = strings.TrimSpace(key); !s.allowed[key] {
-			s.fail(e.line, "%q is unknown in %s, allowed are %s", key, s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
+			s.fail(e.line, "unknown key %q in %s, want one of: %s", key, s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
 		}
 	}
 }

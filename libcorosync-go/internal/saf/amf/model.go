@@ -117,7 +117,7 @@ func Parse(text string) (*Model, error) {
 	m := &Model{}
 	clusters, names := file.blocks("safAmfCluster")
 	if len(clusters) != 1 {
-		file.fail(max(1, len(clusters)), "the file needs one block safAmfCluster, it has %d", len(clusters))
+		file.fail(max(1, len(clusters)), "want one safAmfCluster block, found %d", len(clusters))
 		return nil, sorted(problems)
 	}
 	file.done()
@@ -171,12 +171,12 @@ func (m *Model) application(s *section, suffix string) {
 		g := 0
 		if by, line := it.text("saAmfSIProtectedbySG", ""); by != "" || len(groups) > 1 {
 			if g = slices.Index(names, by); g < 0 {
-				it.fail(line, "saAmfSIProtectedbySG is %q, allowed are %s", by, strings.Join(names, ", "))
+				it.fail(line, "saAmfSIProtectedbySG is %q, want one of: %s", by, strings.Join(names, ", "))
 				continue
 			}
 		}
 		if len(groups) == 0 {
-			it.fail(it.line, "%s needs a safSg that does its work", it.name)
+			it.fail(it.line, "%s needs a safSg to protect it", it.name)
 			continue
 		}
 		m.Groups[first+g].item(it, "safSi="+itemNames[i]+suffix, kinds)
@@ -210,7 +210,7 @@ func (m *Model) unit(s *section, name, path string) *Unit {
 	u := &Unit{Name: name}
 	node, line := s.need("saAmfSUHostedByNode")
 	if !slices.ContainsFunc(m.Nodes, func(n *Node) bool { return n.Name == node }) {
-		s.fail(line, "saAmfSUHostedByNode is %q, which is no safAmfNode", node)
+		s.fail(line, "saAmfSUHostedByNode is %q, which is not a safAmfNode", node)
 	}
 	u.Node = node
 	s.ignore("saAmfSUNumComponents", "saAmfSUIsExternal", "saAmfSUFailover")
@@ -291,7 +291,7 @@ func (g *Group) item(s *section, name string, kinds []string) {
 		}
 		var line int
 		if p.Type, line = c.need("saAmfCSTypeName"); !slices.Contains(kinds, p.Type) {
-			c.fail(line, "saAmfCSTypeName is %q, allowed are %s", p.Type, strings.Join(kinds, ", "))
+			c.fail(line, "saAmfCSTypeName is %q, want one of: %s", p.Type, strings.Join(kinds, ", "))
 		}
 		for _, u := range g.Units {
 			if u.takes(p.Type) < 0 {

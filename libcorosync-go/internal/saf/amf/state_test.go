@@ -235,20 +235,20 @@ func TestErrorsOfConfiguration(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ from, to, want string }{
-		{"= 2n", "= nway", `7: saAmfSGRedundancyModel is "nway", allowed are 2n, nplusm`},
-		{"saAmfSGRedundancyModel", "saAmfSGRedundancy", `7: "saAmfSGRedundancy" is unknown in safSg g, allowed are clccli_path, `},
-		{"= 2n", "= 2n\nsaAmfSGNumPrefActiveSUs = none", `8: saAmfSGNumPrefActiveSUs is "none", allowed are numbers from 1 to `},
-		{"= N1\n", "= N7\n", `9: saAmfSUHostedByNode is "N7", which is no safAmfNode`},
-		{"safCSType = a", "safCSType = b", `19: saAmfCSTypeName is "a", allowed are b`},
+		{"= 2n", "= nway", `7: saAmfSGRedundancyModel is "nway", want one of: 2n, nplusm`},
+		{"saAmfSGRedundancyModel", "saAmfSGRedundancy", `7: unknown key "saAmfSGRedundancy" in safSg g, want one of: clccli_path, `},
+		{"= 2n", "= 2n\nsaAmfSGNumPrefActiveSUs = none", `8: saAmfSGNumPrefActiveSUs is "none", want a number from 1 to `},
+		{"= N1\n", "= N7\n", `9: saAmfSUHostedByNode is "N7", which is not a safAmfNode`},
+		{"safCSType = a", "safCSType = b", `19: saAmfCSTypeName is "a", want one of: b`},
 		{"saAmfCompCsTypes {\na", "saAmfCompCsTypes {\nb", `no component of safSu=U1,safSg=g,safApp=X has a among its saAmfCompCsTypes`},
 		{"saAmfNodeClmNode = host1", "", `2: safAmfNode N1 needs saAmfNodeClmNode`},
 		{"safSi = x", "safSi = x y", `17: safSi needs a name without spaces`},
 		{"safCsi = c {\nsaAmfCSTypeName = a\n}", "", `17: safSi x needs a safCsi`},
 		{"safComp = A {", "safComp = A {\nsaAmfCompInstantiateCmd = run", `needs a path that begins with /, or clccli_path`},
-		{"safComp = A {", "safComp = A {\nsaAmfCompCategory = proxied", `saAmfCompCategory is "proxied", allowed are sa_aware`},
-		{"safAmfCluster = C {", "}", `1: } closes nothing`},
+		{"safComp = A {", "safComp = A {\nsaAmfCompCategory = proxied", `saAmfCompCategory is "proxied", want one of: sa_aware`},
+		{"safAmfCluster = C {", "}", `1: unmatched }`},
 		{"safCSType = a {\n}\n}\n}", "safCSType = a {", `the block "safCSType = a" is not closed`},
-		{"safAmfCluster = C", "cluster", `the file needs one block safAmfCluster`},
+		{"safAmfCluster = C", "cluster", `want one safAmfCluster block`},
 	} {
 		text := strings.Replace(good, c.from, c.to, 1)
 		if text == good {
