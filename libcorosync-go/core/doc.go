@@ -6,7 +6,7 @@
 // It moves bytes. What a message means is known to the C file of its library only.
 //
 // It is a guest in a process that knows nothing of Go. So it never waits, starts no goroutine and no timer, opens only
-// connections, and reads no environment. libcorosync-go/shim/README.md says how the two sides work together.
+// connections, and reads no environment. docs/c-libraries.md says how the two sides work together.
 //
 // The only memory that outlives a call is a client per connection. In a forked child a fresh core makes it again from the C
 // side's record (struct core_record).
