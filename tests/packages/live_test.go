@@ -51,7 +51,7 @@ func TestStoppedNodeStaysStopped(t *testing.T) {
 	s.run("apt-get install -y --reinstall corosync-notifyd && systemctl is-active corosync-notifyd")
 }
 
-// The README's example of a service, under the unit's sandbox.
+// The example service of docs/components.md, under the unit's sandbox.
 func TestServiceFromHomeDirectory(t *testing.T) {
 	long(t)
 	s := runningNode(t)
