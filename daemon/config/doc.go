@@ -8,8 +8,8 @@
 // cluster.conf of Red Hat's cluster suite becomes such a tree too (clusterconf.go). reader.go has what chooses between them.
 //
 // It owns the grammar, the table of keys (schema.go), the formulas of derived values, the search for the local node, and the
-// reload. README.md has the formulas and the steps of a reload. The effect of a value belongs to others: totem, votequorum
-// and logsys take it from Config or from the map.
+// reload. docs/timeouts.md has the formulas, and docs/configuration.md the steps of a reload. The effect of a value belongs
+// to others: totem, votequorum and logsys take it from Config or from the map.
 //
 // Values go through the map because clients may write keys while the daemon runs. Derived values are then computed again.
 //

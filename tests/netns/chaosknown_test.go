@@ -22,7 +22,7 @@ import (
 //  2. The next ring cuts that short, and n3 is in it. 3.1 forgets that n3 was away.
 //  3. Clients miss what n3 has sent meanwhile, and are told of no change.
 //
-// Our daemon remembers it, see daemon/DIFFERENCES.md.
+// Our daemon remembers it, see docs/differences.md.
 func (c *chaos) excused(v history.Violation) bool {
 	if v.Property != history.FIFO || !strings.Contains(v.Reason, "of a sender in the view are missing") || len(v.Events) != 2 {
 		return false
