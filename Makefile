@@ -10,6 +10,7 @@ MANDIR      ?= $(PREFIX)/share/man
 SYSCONFDIR  ?= /etc
 LOCALSTATEDIR ?= /var
 SYSTEMDDIR  ?= $(PREFIX)/lib/systemd/system
+COMPLETIONDIR ?= $(PREFIX)/share/bash-completion/completions
 INCLUDEDIR  ?= $(PREFIX)/include
 PCDIR       ?= $(LIBDIR)/pkgconfig
 BUILDDIR    ?= build
@@ -137,13 +138,14 @@ pkgconfig: ## generate the pkg-config files
 	  sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@INCLUDEDIR@|$(patsubst $(PREFIX)/%,$${prefix}/%,$(INCLUDEDIR))|; s|@VERSION@|$(API_VERSION)|'"; \
 	  s|@NAME@|$$l|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
 
-install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR
+install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR COMPLETIONDIR
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(BINDIR) $(DESTDIR)$(MANDIR)/man5 $(DESTDIR)$(MANDIR)/man7 $(DESTDIR)$(MANDIR)/man8
 	$(INSTALL) -d $(DESTDIR)$(SYSCONFDIR)/corosync/uidgid.d $(DESTDIR)$(SYSTEMDDIR)
 	$(INSTALL) -d $(DESTDIR)$(LOCALSTATEDIR)/lib/corosync $(DESTDIR)$(LOCALSTATEDIR)/log/corosync
 	@for p in $(PROGRAMS); do n=$$(basename $$p); d=$(SBINDIR); \
 	  case " $(IN_BIN) " in *" $$n "*) d=$(BINDIR);; esac; \
-	  echo "$(INSTALL) $$n $(DESTDIR)$$d"; $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n || exit 1; done
+	  echo "$(INSTALL) $$n $(DESTDIR)$$d"; $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n || exit 1; \
+	  $(INSTALL) -D -m 0644 packaging/completion/corosync $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
 	$(INSTALL) -d $(DESTDIR)$(INCLUDEDIR)/corosync $(DESTDIR)$(INCLUDEDIR)/openais $(DESTDIR)$(PCDIR)
 	$(INSTALL) -m 0644 include/corosync/*.h $(DESTDIR)$(INCLUDEDIR)/corosync/
 	$(INSTALL) -m 0644 include/openais/*.h $(DESTDIR)$(INCLUDEDIR)/openais/

@@ -198,15 +198,19 @@ fi
 /usr/bin/corosync-blackbox
 /usr/lib/systemd/system/corosync*.service
 /usr/share/snmp/mibs/COROSYNC-MIB.txt
+/usr/share/bash-completion/completions/corosync*
 /usr/share/man/man5/*
 /usr/share/man/man7/*
 /usr/share/man/man8/*
 %exclude /usr/share/man/man8/corosync-vqsim.8*
+%exclude /usr/share/bash-completion/completions/corosync-vqsim
 %exclude /usr/sbin/corosync-plugin
 %exclude /usr/share/man/man8/corosync-plugin.8*
+%exclude /usr/share/bash-completion/completions/corosync-plugin
 %exclude /usr/sbin/corosync-exporter
 %exclude /usr/lib/systemd/system/corosync-exporter.service
 %exclude /usr/share/man/man8/corosync-exporter.8*
+%exclude /usr/share/bash-completion/completions/corosync-exporter
 %dir /var/lib/corosync
 %dir /var/log/cluster
 
@@ -219,11 +223,13 @@ fi
 /usr/sbin/corosync-plugin
 /usr/lib/corosync/corosync-plugin-host
 /usr/share/man/man8/corosync-plugin.8*
+/usr/share/bash-completion/completions/corosync-plugin
 
 %files vqsim
 %license /usr/share/licenses/corosync/LICENSE
 /usr/bin/corosync-vqsim
 /usr/share/man/man8/corosync-vqsim.8*
+/usr/share/bash-completion/completions/corosync-vqsim
 
 %files exporter
 %license /usr/share/licenses/corosync/LICENSE
@@ -232,6 +238,7 @@ fi
 /usr/lib/systemd/system/corosync-exporter.service
 /usr/share/corosync/monitoring
 /usr/share/man/man8/corosync-exporter.8*
+/usr/share/bash-completion/completions/corosync-exporter
 
 %files -n corosynclib
 %license /usr/share/licenses/corosync/LICENSE

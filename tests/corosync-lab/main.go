@@ -15,32 +15,44 @@ import (
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-const usage = `corosync-lab keeps a cluster on this machine, each node with its own networks, files and processes.
+const usage = `Usage: corosync-lab [--name NAME] COMMAND [ARGUMENT]...
+Run a test cluster on this machine, each node in its own namespaces, and inject faults.
 
-  up [-n 3] [--links 2] [--transport knet] [--token 1000] [--mix go,c] [--pacemaker]
-                          make a cluster and start it
-  status                  the cluster as each node sees it, and the faults in force
-  shell NODE              a shell on a node, with the tools of corosync
-  run NODE COMMAND...     one command there
-  logs [NODE] [-f]        the daemons' logs, by time; -f: go on
+Cluster commands:
+  up                      create and start a cluster
+      -n NODES            number of nodes (default 3)
+      --links LINKS       links per node (default 2 with knet, otherwise 1)
+      --transport {knet|udpu|udp}
+                          transport (default knet)
+      --token MS          token timeout (default 1000)
+      --mix LIST          implementations to alternate between, such as go,c (default go)
+      --pacemaker         also run Pacemaker
+  status                  show each node's view of the cluster, and the active faults
+  shell NODE              open a shell on a node, with the corosync tools in PATH
+  run NODE COMMAND...     run a command on a node
+  logs [NODE]             print the daemons' logs, merged by time
+      -f                  follow the logs
+  down                    stop and remove the cluster
 
-  kill NODE...            cut the power
-  stop NODE...            end the daemon in order
-  pause NODE...           the daemon stands still; resume [NODE...]
-  start [NODE...]         start what is down
-  replace [NODE...]       put a new daemon in the place of the running one
+Node commands:
+  kill NODE...            power off nodes
+  stop NODE...            shut down daemons cleanly
+  pause NODE...           suspend daemons
+  resume [NODE...]        resume paused daemons
+  start [NODE...]         start nodes that are down
+  replace [NODE...]       perform a live upgrade of daemons
 
-  cut 1 2                 nodes 1 and 2 do not hear each other
-  cut --one-way 1 2       node 2 does not hear node 1
-  cut 3                   pull the cables of node 3
-      --link 0            with cut: on this link only
-  partition 1,2/3         split the network
-  loss 10% [NODE...]      lose packets
-  heal                    end all faults of the network
+Network commands:
+  cut A [B]               block traffic between nodes A and B, or disconnect node A
+      --one-way           block only the traffic from A to B
+      --link LINK         affect this link only
+  partition 1,2/3         partition the network
+  loss 10% [NODE...]      drop a share of the inbound packets
+  heal                    remove all network faults
 
-  down                    end everything
-
---name NAME, with any command, is for more than one cluster.
+Options:
+  --name NAME             select one of several clusters (default lab)
+  -h, --help              print this help
 `
 
 // request is a command on its way to the keeper.

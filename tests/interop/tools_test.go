@@ -195,7 +195,7 @@ func (c comparison) spawnClient(id int, name string, args ...string) {
 const optionLines = `
 	corosync-cfgtool
 	corosync-cfgtool -h
-	corosync-cfgtool --help
+	corosync-cfgtool --helpme
 	corosync-cfgtool -z
 	corosync-cfgtool -bz
 	corosync-cfgtool -b
@@ -215,7 +215,7 @@ const optionLines = `
 	corosync-cfgtool --force
 	corosync-cfgtool -- -s
 	corosync-quorumtool -h
-	corosync-quorumtool --help
+	corosync-quorumtool --helpme
 	corosync-quorumtool -V
 	corosync-quorumtool -z
 	corosync-quorumtool -sz
@@ -230,7 +230,7 @@ const optionLines = `
 	corosync-quorumtool -o z -h
 	corosync-quorumtool -hV
 	corosync-cmapctl -h
-	corosync-cmapctl --help
+	corosync-cmapctl --helpme
 	corosync-cmapctl -z
 	corosync-cmapctl -g
 	corosync-cmapctl -s
@@ -244,7 +244,7 @@ const optionLines = `
 	corosync-cmapctl -C
 	corosync-cmapctl -p
 	corosync-cpgtool -h
-	corosync-cpgtool --help
+	corosync-cpgtool --helpme
 	corosync-cpgtool -z
 	corosync-cpgtool -d
 	corosync-keygen -h

@@ -11,12 +11,16 @@ import (
 	"github.com/corosync-go/corosync/daemon/logsys"
 )
 
-const usage = `usage: corosync-vqsim [-c FILE] [-o FILE] [-n] [-h]
-  -c FILE   take nodes and votes from this corosync.conf
-  -o FILE   write what nodes report there, not to standard output
-  -n        show each report of a node, not all states after each command
-  -h        show this text
-Commands are read from standard input; "help" lists them.
+const usage = `Usage: corosync-vqsim [OPTION]...
+Simulate votequorum. Commands are read from standard input; "help" lists them.
+
+Options:
+  -c FILE      read nodes and votes from this corosync.conf
+  -o FILE      write the nodes' reports to FILE instead of standard output
+  -n           print each report as it arrives, not all states after each command
+  -h, --help   print this help
+
+See corosync-vqsim(8).
 `
 
 // options are the settings of the command line.

@@ -25,6 +25,9 @@ func getopt(prog, spec string, args []string, w io.Writer) (opts []option, ok bo
 		if arg == "--" {
 			return opts, true
 		}
+		if arg == "--help" {
+			return append(opts, option{name: helpOption}), true
+		}
 		if len(arg) < 2 || arg[0] != '-' {
 			continue
 		}

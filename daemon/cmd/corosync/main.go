@@ -68,6 +68,9 @@ func run(argv []string, stdout, stderr io.Writer) int {
 	args := []string{argv[0]}
 	for _, o := range opts {
 		switch o.name {
+		case helpOption:
+			fmt.Fprint(stdout, help)
+			return exitOK
 		case 'v':
 			showVersion(stdout)
 			return exitOK

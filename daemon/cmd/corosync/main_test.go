@@ -56,7 +56,7 @@ func TestOptions(t *testing.T) {
 		code   int
 	}{
 		{[]string{"-h"}, "corosync: invalid option -- 'h'\n" + usage, 1},
-		{[]string{"--help"}, "corosync: invalid option -- '-'\n" + usage, 1},
+		{[]string{"--version"}, "corosync: invalid option -- '-'\n" + usage, 1},
 		{[]string{"-c"}, "corosync: option requires an argument -- 'c'\n" + usage, 1},
 		{[]string{"-fx"}, "corosync: invalid option -- 'x'\n" + usage, 1},
 		{[]string{"-t", "-c", none}, unreadable, 8},

@@ -4,6 +4,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/plugin"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
@@ -11,6 +12,10 @@ import (
 )
 
 func main() {
+	if args := os.Args[1:]; slices.Contains(args, "--help") || slices.Contains(args, "-h") {
+		fmt.Print(help)
+		return
+	}
 	set, err := plugin.FromEnvironment(os.Args[1:])
 	if err == nil {
 		err = plugin.Run(component.Signals(), set)

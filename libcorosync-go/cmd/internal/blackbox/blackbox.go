@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cmapctl"
@@ -20,6 +21,10 @@ var patience = 3 * time.Second
 // that does not answer is reported, and what it left before is printed: that is
 // when one wants to see it.
 func Run(ctx context.Context, env *tool.Env, services tool.Services, path string, now func() time.Time) int {
+	if slices.Contains(env.Args, "--help") { // upstream ignores all arguments
+		env.Printf("%s", help)
+		return tool.Success
+	}
 	before, asked := modified(path), false
 	for _, key := range []string{"runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data"} {
 		set := *env

@@ -58,6 +58,7 @@ var added = append([]getopt.Long{
 	{Name: "load", Short: 'O'},
 	{Name: "unload", Short: 'U'},
 	{Name: "force-primary", Short: 'Y'},
+	tool.HelpOption,
 }, tool.OutputOptions...)
 
 // run is one call of the tool.
@@ -131,6 +132,9 @@ func (r *run) main(ctx context.Context) int {
 			if opt == 'a' {
 				action = r.addresses
 			}
+		case tool.Help:
+			r.Sayf("%s", help)
+			return tool.Success
 		case tool.Output:
 			if !r.SetOutput(options.Arg) {
 				return tool.Failure

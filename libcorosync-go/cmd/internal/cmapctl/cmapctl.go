@@ -90,6 +90,7 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services) int {
 	which, mapSet := cmap.Icmap, false
 	options := env.Options("m:hqgsdDtTbp:C:", nil)
 	options.Added = tool.OutputOptions
+	options.Added = append(options.Added, tool.HelpOption)
 	for {
 		opt, ok := options.Next()
 		if !ok {
@@ -141,6 +142,9 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services) int {
 				env.Errorf("invalid map name, must be 'default', 'icmap' or 'stats'\n")
 				return tool.Failure
 			}
+		case tool.Help:
+			env.Sayf("%s", help)
+			return tool.Success
 		case tool.Output:
 			if !env.SetOutput(options.Arg) {
 				return tool.Failure

@@ -38,6 +38,7 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services) int {
 	show := r.members
 	options := env.Options("hd:ne", nil)
 	options.Added = tool.OutputOptions
+	options.Added = append(options.Added, tool.HelpOption)
 	for {
 		opt, ok := options.Next()
 		if !ok {
@@ -54,6 +55,9 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services) int {
 			r.raw = true
 		case 'h':
 			env.Sayf(usage, path.Base(env.Program))
+			return tool.Success
+		case tool.Help:
+			env.Sayf("%s", help)
 			return tool.Success
 		case tool.Output:
 			if !env.SetOutput(options.Arg) {

@@ -28,7 +28,7 @@ const longest = 255
 // options are those of the command line.
 type options struct {
 	foreground, log, stderr, noDNS bool
-	snmp, dbus                     bool
+	snmp, dbus, help               bool
 	manager, community             string
 }
 
@@ -55,6 +55,10 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services, sys System)
 	if !ok {
 		env.Errorf("%s", usage)
 		return tool.Failure
+	}
+	if o.help {
+		env.Printf("%s", help)
+		return tool.Success
 	}
 	log := &logger{syslog: sys.Syslog}
 	if o.stderr {
@@ -98,6 +102,7 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services, sys System)
 func parse(env *tool.Env) (options, bool) {
 	o := options{manager: "localhost"}
 	p := env.Options("c:floshdnm:", nil)
+	p.Added = append(p.Added, tool.HelpOption)
 	for {
 		opt, ok := p.Next()
 		if !ok {
@@ -120,6 +125,8 @@ func parse(env *tool.Env) (options, bool) {
 			o.snmp = true
 		case 'd':
 			o.dbus = true
+		case tool.Help:
+			return options{help: true}, true
 		default:
 			return o, false
 		}

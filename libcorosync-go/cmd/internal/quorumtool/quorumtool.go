@@ -104,6 +104,7 @@ func (r *run) main(ctx context.Context, services tool.Services) int {
 	var value, node int64
 	options := r.Options("VHaslpmfe:v:hin:o:W:X:C", nil)
 	options.Added = tool.OutputOptions
+	options.Added = append(options.Added, tool.HelpOption)
 	for {
 		opt, ok := options.Next()
 		if !ok {
@@ -151,6 +152,9 @@ func (r *run) main(ctx context.Context, services tool.Services) int {
 			action = func(ctx context.Context) int { return r.setExtraInfo(ctx, info) }
 		case 'C':
 			action = func(ctx context.Context) int { return r.setExtraInfo(ctx, nil) }
+		case tool.Help:
+			r.Sayf("%s", help)
+			return tool.Success
 		case tool.Output:
 			ok = r.SetOutput(options.Arg)
 		case 'V':

@@ -35,7 +35,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.BoolFlag{Name: "check", Usage: "print failed health checks only; exit 1 if any fail"},
 			&cli.BoolFlag{Name: "watch", Aliases: []string{"w"}, Usage: "refresh every second (with --json: one line per update)"},
 			&cli.StringFlag{Name: "web", Usage: "serve a status page on `ADDRESS`, such as " + DefaultAddress},
-			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "timeout for querying the cluster"},
+			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "wait at most `DURATION` for the cluster"},
 		},
 		Action: func(c *cli.Context) error {
 			if c.NArg() > 0 {

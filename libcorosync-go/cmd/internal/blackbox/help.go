@@ -1,0 +1,11 @@
+package blackbox
+
+const help = `Usage: corosync-blackbox
+Make the local daemon dump its flight recorder, then print the dump. If the daemon
+is not running, print the last dump that it wrote.
+
+Options:
+      --help   print this help
+
+See corosync-blackbox(8).
+`
