@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * The map of the daemon of this node: configuration and state under names such
- * as totem.token, and a second map of statistics. Link with -lcmap. Rules for
- * handles, threads, callbacks and a lost daemon: corosync/corotypes.h.
+ * The cmap service gives access to the local daemon's key-value maps. One holds
+ * configuration and runtime state under names such as totem.token, and the
+ * other holds statistics. cmap_keys(7) lists the keys. Link with -lcmap. See
+ * corosync/corotypes.h for the rules on handles, threads, callbacks and
+ * connection loss.
  *
- * A key has 3 to 255 characters out of a-z A-Z 0-9 . _ - / : and a value of one
- * type. What a daemon writes itself cannot be changed by clients, and of the
- * statistics only the keys below stats.clear. are written, to reset counters.
- * Nothing of the map is told to other nodes.
+ * A key name has 3 to 255 characters from the set "a-zA-Z0-9._-/:", and each
+ * value has a type. Some keys are read-only for clients. In the statistics map,
+ * only the stats.clear.* keys are writable; they reset counters. The maps are
+ * not replicated to other nodes.
  */
 #ifndef COROSYNC_CMAP_H_DEFINED
 #define COROSYNC_CMAP_H_DEFINED
@@ -29,15 +31,15 @@ typedef uint64_t cmap_iter_handle_t;
 /** A tracked key or prefix; belongs to its connection. */
 typedef uint64_t cmap_track_handle_t;
 
-/* Characters of a key, without the NUL. */
+/* Limits of the key name length, excluding the NUL. */
 #define CMAP_KEYNAME_MAXLEN 255
 #define CMAP_KEYNAME_MINLEN 3
 
-/* Events, and what to track; OR-ed in the latter case. */
+/* Event types. OR them together to select the events to track. */
 #define CMAP_TRACK_ADD 4
 #define CMAP_TRACK_DELETE 1
 #define CMAP_TRACK_MODIFY 2
-/** Track all keys that begin so. It is no event. */
+/** Track all keys with a prefix. This is a flag, not an event. */
 #define CMAP_TRACK_PREFIX 8
 
 /** Type of a value. A string is stored with its NUL, a binary value is any bytes. */
@@ -56,26 +58,26 @@ typedef enum {
 	CMAP_VALUETYPE_BINARY = 12,
 } cmap_value_types_t;
 
-/** Which map a connection is to. */
+/** The map that a connection accesses. */
 typedef enum {
 	CMAP_MAP_DEFAULT = 0,
 	CMAP_MAP_ICMAP = 0,	/**< configuration and state */
 	CMAP_MAP_STATS = 1,	/**< statistics, since 2.99.3 */
 } cmap_map_t;
 
-/** A value in a notification. Where there is none: type 0, len 0, and data points to nothing of use. */
+/** A value in a notification. If it is absent, type and len are 0 and data must not be used. */
 struct cmap_notify_value {
 	cmap_value_types_t type;
-	size_t len;		/**< bytes; of a string with its NUL */
+	size_t len;		/**< in bytes, including the NUL of a string */
 	const void *data;
 };
 
 /**
- * A tracked key has changed, possibly by the caller's own doing. Writing the
- * value that a key has already is no change.
+ * Reports a change of a tracked key, including the client's own changes.
+ * Rewriting the current value is not reported.
  *
  * @param event CMAP_TRACK_ADD, CMAP_TRACK_DELETE or CMAP_TRACK_MODIFY.
- * @param user_data That of cmap_track_add.
+ * @param user_data The pointer passed to cmap_track_add.
  */
 typedef void (*cmap_notify_fn_t)(
 	cmap_handle_t cmap_handle,
@@ -87,24 +89,26 @@ typedef void (*cmap_notify_fn_t)(
 	void *user_data);
 
 /**
- * Connects to CMAP_MAP_ICMAP.
+ * Connects to the configuration map, CMAP_MAP_ICMAP.
  *
- * @param handle Takes the new handle.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 extern cs_error_t cmap_initialize(
 	cmap_handle_t *handle);
 
 /**
- * Connects to a map of choice. Since 2.99.3.
+ * Connects to the configuration or statistics map. Since 2.99.3.
  *
- * @param handle Takes the new handle.
- * @param map Which map.
+ * @param handle Receives the new handle.
+ * @param map CMAP_MAP_ICMAP or CMAP_MAP_STATS.
  * @retval CS_ERR_NOT_EXIST There is no such map.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 extern cs_error_t cmap_initialize_map(
@@ -112,73 +116,78 @@ extern cs_error_t cmap_initialize_map(
 	cmap_map_t map);
 
 /**
- * Closes the connection, with its iterations and what it tracks.
+ * Closes the connection and ends its iterations and trackers.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 extern cs_error_t cmap_finalize(
 	cmap_handle_t handle);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it.
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 extern cs_error_t cmap_fd_get(
 	cmap_handle_t handle,
 	int *fd);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_TRY_AGAIN With CS_DISPATCH_ONE_NONBLOCKING: nothing is queued.
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_TRY_AGAIN The mode is CS_DISPATCH_ONE_NONBLOCKING and no event
+ *   is queued.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_dispatch(
 	cmap_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Gives back the pointer that cmap_context_set has stored.
+ * Gets the application context that cmap_context_set has stored.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 extern cs_error_t cmap_context_get(
 	cmap_handle_t handle,
 	const void **context);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 extern cs_error_t cmap_context_set(
 	cmap_handle_t handle,
 	const void *context);
 
 /**
- * Stores a value; a key that exists gets the new value and type.
+ * Sets a key. An existing key takes the new value and type.
  *
  * @param key_name The key.
- * @param value The value, in the byte order of this machine.
- * @param value_len Its length in bytes: the size of a number's type; of a string
- *   with or without its NUL.
+ * @param value The value, in host byte order.
+ * @param value_len Its length in bytes: the size of the type for a number, or
+ *   the length of a string with or without its NUL.
  * @param type Its type.
- * @retval CS_ERR_INVALID_PARAM A pointer is NULL, there is no such type, or
- *   value_len does not fit it.
- * @retval CS_ERR_NAME_TOO_LONG A new key is too short or too long, or has a
- *   character that is not allowed.
- * @retval CS_ERR_ACCESS The key cannot be written by clients.
- * @retval CS_ERR_NOT_SUPPORTED Of the statistics: there is no such counter to reset.
- * @retval CS_ERR_TOO_BIG The value does not fit a request.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_INVALID_PARAM A pointer is NULL, the type is unknown, or
+ *   value_len does not match it.
+ * @retval CS_ERR_NAME_TOO_LONG A new key is too short or too long, or contains
+ *   an invalid character.
+ * @retval CS_ERR_ACCESS The key is read-only for this client.
+ * @retval CS_ERR_NOT_SUPPORTED In the statistics map, the key does not name a
+ *   group of counters to reset.
+ * @retval CS_ERR_TOO_BIG The value exceeds the request size limit.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_set(
 	cmap_handle_t handle,
@@ -187,7 +196,10 @@ extern cs_error_t cmap_set(
 	size_t value_len,
 	cmap_value_types_t type);
 
-/* cmap_set for one type each, with the same errors. */
+/*
+ * Sets a key to a typed value. These are wrappers of cmap_set for one type
+ * each, with the same errors.
+ */
 extern cs_error_t cmap_set_int8(cmap_handle_t handle, const char *key_name, int8_t value);
 extern cs_error_t cmap_set_uint8(cmap_handle_t handle, const char *key_name, uint8_t value);
 extern cs_error_t cmap_set_int16(cmap_handle_t handle, const char *key_name, int16_t value);
@@ -205,10 +217,10 @@ extern cs_error_t cmap_set_string(cmap_handle_t handle, const char *key_name, co
  *
  * @param key_name The key.
  * @retval CS_ERR_NOT_EXIST There is no such key.
- * @retval CS_ERR_ACCESS It cannot be deleted by clients.
+ * @retval CS_ERR_ACCESS The key is read-only for this client.
  * @retval CS_ERR_INVALID_PARAM key_name is NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_delete(cmap_handle_t handle, const char *key_name);
 
@@ -216,15 +228,15 @@ extern cs_error_t cmap_delete(cmap_handle_t handle, const char *key_name);
  * Reads a value, or only its length and type.
  *
  * @param key_name The key.
- * @param value Takes the value; NULL if only length and type are wanted.
- * @param value_len Before: room in value, in bytes. After: length of the value.
- *   It may be NULL if value is.
- * @param type Takes the type; may be NULL.
+ * @param value Receives the value; NULL if only length and type are wanted.
+ * @param value_len On entry, the size of the buffer in bytes; on return, the
+ *   length of the value. It may be NULL if value is.
+ * @param type Receives the type; may be NULL.
  * @retval CS_ERR_NOT_EXIST There is no such key.
- * @retval CS_ERR_INVALID_PARAM key_name is NULL, the room is too small, or value
- *   is there without value_len.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_INVALID_PARAM key_name is NULL, the buffer is too small, or
+ *   value is given without value_len.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_get(
 	cmap_handle_t handle,
@@ -234,8 +246,9 @@ extern cs_error_t cmap_get(
 	cmap_value_types_t *type);
 
 /*
- * cmap_get for one type each. A key of any other type, a number of another size
- * too, gives CS_ERR_INVALID_PARAM.
+ * Reads a typed value. These are wrappers of cmap_get for one type each. They
+ * return CS_ERR_INVALID_PARAM if the key has any other type, including an
+ * integer type of another size.
  */
 extern cs_error_t cmap_get_int8(cmap_handle_t handle, const char *key_name, int8_t *i8);
 extern cs_error_t cmap_get_uint8(cmap_handle_t handle, const char *key_name, uint8_t *u8);
@@ -252,64 +265,65 @@ extern cs_error_t cmap_get_double(cmap_handle_t handle, const char *key_name, do
  * Reads a string of any length.
  *
  * @param key_name The key.
- * @param str Takes a copy, which the caller frees with free().
+ * @param str Receives a copy, which the caller frees with free().
  * @retval CS_ERR_NOT_EXIST There is no such key.
- * @retval CS_ERR_INVALID_PARAM It is no string, or key_name is NULL.
- * @retval CS_ERR_NO_MEMORY There is no memory for the copy.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_INVALID_PARAM The value is not a string, or key_name is NULL.
+ * @retval CS_ERR_NO_MEMORY The copy could not be allocated.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_get_string(cmap_handle_t handle, const char *key_name, char **str);
 
 /**
- * Adds one to an integer, in one step; the largest value is followed by the
- * smallest of the type.
+ * Atomically increments an integer key. The value wraps around on overflow.
  *
  * @param key_name The key.
  * @retval CS_ERR_NOT_EXIST There is no such key.
- * @retval CS_ERR_INVALID_PARAM It is no integer, or key_name is NULL.
- * @retval CS_ERR_ACCESS It cannot be written by clients.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_INVALID_PARAM The value is not an integer, or key_name is
+ *   NULL.
+ * @retval CS_ERR_ACCESS The key is read-only for this client.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_inc(cmap_handle_t handle, const char *key_name);
 
 /**
- * Takes one from an integer, in one step; the smallest value is followed by the
- * largest of the type.
+ * Atomically decrements an integer key. The value wraps around on underflow.
  *
  * @param key_name The key.
  * @retval CS_ERR_NOT_EXIST There is no such key.
- * @retval CS_ERR_INVALID_PARAM It is no integer, or key_name is NULL.
- * @retval CS_ERR_ACCESS It cannot be written by clients.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_INVALID_PARAM The value is not an integer, or key_name is
+ *   NULL.
+ * @retval CS_ERR_ACCESS The key is read-only for this client.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_dec(cmap_handle_t handle, const char *key_name);
 
 /**
- * Begins an iteration in the order of bytes. Keys that come and go meanwhile may
- * or may not show.
+ * Starts an iteration over keys in byte order. Keys that are added or deleted
+ * meanwhile may or may not be returned.
  *
- * @param prefix What the keys begin with; NULL for all keys.
- * @param cmap_iter_handle Takes the handle of the iteration.
+ * @param prefix The key prefix, or NULL for all keys.
+ * @param cmap_iter_handle Receives the handle of the iteration.
  * @retval CS_ERR_INVALID_PARAM cmap_iter_handle is NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *cmap_iter_handle);
 
 /**
- * Takes the next step.
+ * Gets the next key of an iteration.
  *
  * @param iter_handle The iteration.
- * @param key_name Takes the key; it has room for CMAP_KEYNAME_MAXLEN + 1 bytes.
- * @param value_len Takes the length of the value in bytes; may be NULL.
- * @param type Takes its type; may be NULL.
- * @retval CS_ERR_NO_SECTIONS That was all.
+ * @param key_name Receives the key name; it must hold CMAP_KEYNAME_MAXLEN + 1
+ *   bytes.
+ * @param value_len Receives the length of the value in bytes; may be NULL.
+ * @param type Receives its type; may be NULL.
+ * @retval CS_ERR_NO_SECTIONS There are no more keys.
  * @retval CS_ERR_INVALID_PARAM key_name is NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such connection, or no such iteration.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The connection or iteration handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_iter_next(
 	cmap_handle_t handle,
@@ -322,26 +336,27 @@ extern cs_error_t cmap_iter_next(
  * Ends an iteration.
  *
  * @param iter_handle The iteration.
- * @retval CS_ERR_BAD_HANDLE There is no such connection, or no such iteration.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The connection or iteration handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_iter_finalize(cmap_handle_t handle, cmap_iter_handle_t iter_handle);
 
 /**
- * Tracks a key, which need not exist, or all keys that begin alike.
+ * Tracks changes of a key or a key prefix. The key need not exist.
  *
- * @param key_name The key or prefix. NULL with CMAP_TRACK_PREFIX is every key.
+ * @param key_name The key or prefix. With CMAP_TRACK_PREFIX, NULL matches every
+ *   key.
  * @param track_type CMAP_TRACK_ADD, CMAP_TRACK_DELETE and CMAP_TRACK_MODIFY,
  *   OR-ed, and CMAP_TRACK_PREFIX.
  * @param notify_fn Called by cmap_dispatch at each change.
- * @param user_data Given to it.
- * @param cmap_track_handle Takes a handle for cmap_track_delete.
+ * @param user_data Passed to notify_fn.
+ * @param cmap_track_handle Receives a handle for cmap_track_delete.
  * @retval CS_ERR_INVALID_PARAM notify_fn or cmap_track_handle is NULL, key_name
- *   is NULL without CMAP_TRACK_PREFIX, or track_type has other bits.
- * @retval CS_ERR_NOT_SUPPORTED Of the statistics: a prefix can be tracked for
- *   keys that come and go only.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ *   is NULL without CMAP_TRACK_PREFIX, or track_type has unknown bits.
+ * @retval CS_ERR_NOT_SUPPORTED In the statistics map, a prefix can be tracked
+ *   only for additions and deletions.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_track_add(
 	cmap_handle_t handle,
@@ -352,11 +367,11 @@ extern cs_error_t cmap_track_add(
 	cmap_track_handle_t *cmap_track_handle);
 
 /**
- * Ends tracking. Events that are queued already are dropped.
+ * Removes a tracker. Its queued events are discarded.
  *
- * @param track_handle What to track no more.
- * @retval CS_ERR_BAD_HANDLE There is no such connection, or it tracks no such thing.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param track_handle The handle from cmap_track_add.
+ * @retval CS_ERR_BAD_HANDLE The connection or tracker handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 extern cs_error_t cmap_track_delete(cmap_handle_t handle, cmap_track_handle_t track_handle);
 

@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * The object database of corosync 1.x: a tree of objects, each with keys that have
- * values. Link with -lconfdb. Rules for handles, threads, callbacks and a lost
- * daemon: corosync/corotypes.h.
+ * The confdb interface of corosync 1.x presents the configuration as a tree of
+ * objects with keys and values. Link with -lconfdb. See corosync/corotypes.h
+ * for the rules on handles, threads, callbacks and connection loss.
  *
- * It is another view of the map that new programs use, corosync/cmap.h. The key
- * totem.interface.0.bindnetaddr is the key bindnetaddr of the object 0 of the
- * object interface of the object totem. So:
+ * It is a view of cmap (corosync/cmap.h), which new applications should use.
+ * The cmap key totem.interface.0.bindnetaddr appears as the key bindnetaddr of
+ * the nested objects totem, interface and 0.
  *
- * An object has its name once: what was several objects of a name in corosync 1.x
- * has numbers below one object. A name has no dot.
+ * Object names are unique within their parent, and cannot contain a dot.
+ * Objects that shared a name in corosync 1.x are numbered children of one
+ * object.
  *
- * What is in the configuration file has texts as values, numbers too, and takes
- * texts that the file may have. Some keys cannot be changed, see cmap_keys(7).
+ * Configuration values are strings, even if numeric, and accept only values
+ * that are valid in corosync.conf. Some keys are read-only; see cmap_keys(7).
  *
- * A handle of an object counts for the connection that it came from.
+ * An object handle is valid only on the connection that returned it.
  *
  * The variable COROSYNC_DEFAULT_CONFIG_IFACE has no effect: there is no database
  * without a daemon.
@@ -32,7 +33,7 @@ extern "C" {
 
 typedef uint64_t confdb_handle_t;
 
-/** Names of cs_error_t and cs_dispatch_flags_t in programs from before corosync 1.0. */
+/** Pre-1.0 aliases of cs_error_t and cs_dispatch_flags_t. */
 typedef cs_error_t confdb_error_t;
 #define CONFDB_DISPATCH_ONE CS_DISPATCH_ONE
 #define CONFDB_DISPATCH_ALL CS_DISPATCH_ALL
@@ -53,7 +54,7 @@ typedef cs_error_t confdb_error_t;
 /** The root of the tree. */
 #define OBJECT_PARENT_HANDLE 0xFFFFFFFF00000000ULL
 
-/** The type of a value. A string has a NUL, which its length counts. */
+/** The type of a value. The length of a string includes its NUL. */
 typedef enum {
 	CONFDB_VALUETYPE_INT16,
 	CONFDB_VALUETYPE_UINT16,
@@ -67,20 +68,20 @@ typedef enum {
 	CONFDB_VALUETYPE_ANY
 } confdb_value_types_t;
 
-/** What to track: an object, or also all below it. */
+/** Tracking depth: one object, or its whole subtree. */
 typedef enum {
 	CONFDB_TRACK_DEPTH_ONE,
 	CONFDB_TRACK_DEPTH_RECURSIVE
 } confdb_track_depth_t;
 
-/** What happened to a key. */
+/** The type of a key change. */
 typedef enum {
 	OBJECT_KEY_CREATED,
 	OBJECT_KEY_REPLACED,
 	OBJECT_KEY_DELETED
 } confdb_change_type_t;
 
-/** Steps of a reload of the configuration file. */
+/** Phases of a configuration reload. */
 typedef enum {
 	CONFDB_RELOAD_NOTIFY_START,
 	CONFDB_RELOAD_NOTIFY_END,
@@ -88,8 +89,8 @@ typedef enum {
 } confdb_reload_type_t;
 
 /**
- * A key has changed. As in corosync 1.4, the two handles have changed places: the
- * first is that of the object, the second that of the parent of what is tracked.
+ * Reports a key change. As in corosync 1.4, the two handles are swapped: the
+ * first identifies the object, and the second the parent of the tracked object.
  */
 typedef void (*confdb_key_change_notify_fn_t)(
 	confdb_handle_t handle,
@@ -101,8 +102,8 @@ typedef void (*confdb_key_change_notify_fn_t)(
 	const void *key_value, size_t key_value_len);
 
 /**
- * A program has made an object with this interface. The two handles have changed
- * places here too.
+ * Reports an object that was created through confdb. The two handles are
+ * swapped here too.
  */
 typedef void (*confdb_object_create_notify_fn_t)(
 	confdb_handle_t handle,
@@ -110,13 +111,13 @@ typedef void (*confdb_object_create_notify_fn_t)(
 	hdb_handle_t object_handle,
 	const void *name_pt, size_t name_len);
 
-/** A program has destroyed an object with this interface. */
+/** Reports an object that was destroyed through confdb. */
 typedef void (*confdb_object_delete_notify_fn_t)(
 	confdb_handle_t handle,
 	hdb_handle_t parent_object_handle,
 	const void *name_pt, size_t name_len);
 
-/** The configuration file is read again; who tracks the root is told. */
+/** Reports a configuration reload to clients that track the root object. */
 typedef void (*confdb_reload_notify_fn_t)(
 	confdb_handle_t handle,
 	confdb_reload_type_t type);
@@ -129,12 +130,12 @@ typedef struct {
 } confdb_callbacks_t;
 
 /**
- * Connects.
+ * Connects to the confdb service.
  *
- * @param handle Takes the new handle.
- * @param callbacks Copied; NULL for none.
- * @retval CS_ERR_TRY_AGAIN There is no daemon, or it is not ready yet.
- * @retval CS_ERR_SECURITY The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @param callbacks The callbacks, which are copied; may be NULL.
+ * @retval CS_ERR_TRY_AGAIN The daemon is not running or not ready yet.
+ * @retval CS_ERR_SECURITY The caller's user and group are not authorized.
  */
 cs_error_t confdb_initialize(
 	confdb_handle_t *handle,
@@ -143,17 +144,17 @@ cs_error_t confdb_initialize(
 /**
  * Closes the connection.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_finalize(
 	confdb_handle_t handle);
 
 /**
- * Does nothing, and succeeds: the daemon never writes the configuration file.
+ * Succeeds without effect. The daemon never writes the configuration file.
  *
- * @param error_text Takes an empty text.
- * @param errbuf_len Bytes there.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param error_text Receives an empty string.
+ * @param errbuf_len The size of error_text in bytes.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_write(
 	confdb_handle_t handle,
@@ -161,13 +162,13 @@ cs_error_t confdb_write(
 	size_t errbuf_len);
 
 /**
- * Does nothing, and succeeds, as in corosync 1.4. The
- * function that has the file read again is corosync_cfg_reload_config.
+ * Succeeds without effect, as in corosync 1.4. To reload the configuration,
+ * call corosync_cfg_reload_config.
  *
- * @param flush Has no effect.
- * @param error_text Takes an empty text.
- * @param errbuf_len Bytes there.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param flush Ignored.
+ * @param error_text Receives an empty string.
+ * @param errbuf_len The size of error_text in bytes.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_reload(
 	confdb_handle_t handle,
@@ -176,35 +177,36 @@ cs_error_t confdb_reload(
 	size_t errbuf_len);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it.
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_fd_get(
 	confdb_handle_t handle,
 	int *fd);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t confdb_dispatch(
 	confdb_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Tracks changes in an object. Who tracks the root is told of reloads, and of
- * nothing else.
+ * Tracks changes in an object. Tracking the root object reports reloads only.
  *
  * @param object_handle The object.
  * @param flags A value of confdb_track_depth_t.
  * @retval CS_ERR_ACCESS There is no such object.
- * @retval CS_ERR_NO_MEMORY This connection tracks 256 objects already.
+ * @retval CS_ERR_NO_MEMORY This connection already tracks 256 objects.
  */
 cs_error_t confdb_track_changes(
 	confdb_handle_t handle,
@@ -212,22 +214,22 @@ cs_error_t confdb_track_changes(
 	unsigned int flags);
 
 /**
- * Ends the tracking of all objects. Events that are queued already are still
+ * Stops tracking all objects. Events that are already queued are still
  * dispatched.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_stop_track_changes(
 	confdb_handle_t handle);
 
 /**
- * Makes an object, or finds the one that has the name already.
+ * Creates an object, or returns the existing one with that name.
  *
- * @param parent_object_handle The object that it will be in.
+ * @param parent_object_handle The parent object.
  * @param object_name Its name: letters, digits, and _ - / : are allowed.
- * @param object_name_len Bytes of the name.
- * @param object_handle Takes its handle.
- * @retval CS_ERR_ACCESS There is no such parent, the name is not allowed, or this
+ * @param object_name_len The length of the name in bytes.
+ * @param object_handle Receives its handle.
+ * @retval CS_ERR_ACCESS There is no such parent, the name is invalid, or this
  *   user may not write there.
  * @retval CS_ERR_NO_MEMORY There are too many objects without keys.
  */
@@ -239,7 +241,7 @@ cs_error_t confdb_object_create(
 	hdb_handle_t *object_handle);
 
 /**
- * Destroys an object with all that is in it, or nothing.
+ * Destroys an object and its subtree. On error, nothing is deleted.
  *
  * @param object_handle The object.
  * @retval CS_ERR_ACCESS There is no such object, or this user may not delete one of
@@ -250,10 +252,10 @@ cs_error_t confdb_object_destroy(
 	hdb_handle_t object_handle);
 
 /**
- * Tells what an object is in; of the root it is 0.
+ * Gets the parent of an object. The parent of the root is 0.
  *
  * @param object_handle The object.
- * @param parent_object_handle Takes the handle.
+ * @param parent_object_handle Receives the handle.
  * @retval CS_ERR_ACCESS There is no such object.
  */
 cs_error_t confdb_object_parent_get(
@@ -262,11 +264,11 @@ cs_error_t confdb_object_parent_get(
 	hdb_handle_t *parent_object_handle);
 
 /**
- * Tells the name of an object.
+ * Gets the name of an object.
  *
  * @param object_handle The object.
- * @param object_name Takes the name, at most 256 bytes without a NUL.
- * @param object_name_len Takes its length.
+ * @param object_name Receives the name, at most 256 bytes without a NUL.
+ * @param object_name_len Receives its length.
  * @retval CS_ERR_ACCESS There is no such object.
  */
 cs_error_t confdb_object_name_get(
@@ -276,15 +278,15 @@ cs_error_t confdb_object_name_get(
 	size_t *object_name_len);
 
 /**
- * Makes a key without a type, or gives the one that is there another value.
+ * Creates an untyped key, or replaces the value of an existing one.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name: letters, digits, and _ - / : are allowed.
- * @param key_name_len Bytes of the name.
+ * @param key_name_len The length of the name in bytes.
  * @param value The value, copied.
- * @param value_len Bytes of the value, at most 16384.
- * @retval CS_ERR_ACCESS There is no such object, name or value are not allowed, or
- *   this user may not write the key.
+ * @param value_len The length of the value in bytes, at most 16384.
+ * @retval CS_ERR_ACCESS There is no such object, the name or value is invalid,
+ *   or this user may not write the key.
  */
 cs_error_t confdb_key_create(
 	confdb_handle_t handle,
@@ -295,15 +297,15 @@ cs_error_t confdb_key_create(
 	size_t value_len);
 
 /**
- * Makes a key, or gives the one that is there another value and type.
+ * Creates a typed key, or replaces the value and type of an existing one.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name: letters, digits, and _ - / : are allowed.
  * @param value The value, copied.
- * @param value_len Bytes of the value, at most 16384.
- * @param type Its type. A number has the length of its type.
- * @retval CS_ERR_ACCESS There is no such object, name or value are not allowed, or
- *   this user may not write the key.
+ * @param value_len The length of the value in bytes, at most 16384.
+ * @param type Its type. For a number, value_len must be the size of the type.
+ * @retval CS_ERR_ACCESS There is no such object, the name or value is invalid,
+ *   or this user may not write the key.
  */
 cs_error_t confdb_key_create_typed(
 	confdb_handle_t handle,
@@ -316,11 +318,11 @@ cs_error_t confdb_key_create_typed(
 /**
  * Deletes a key.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param key_name_len Bytes of the name.
- * @param value Has no effect.
- * @param value_len Has no effect.
+ * @param key_name_len The length of the name in bytes.
+ * @param value Ignored.
+ * @param value_len Ignored.
  * @retval CS_ERR_ACCESS There is no such key, or this user may not delete it.
  */
 cs_error_t confdb_key_delete(
@@ -334,13 +336,13 @@ cs_error_t confdb_key_delete(
 /**
  * Reads a key.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param key_name_len Bytes of the name.
- * @param value Takes the value, at most 256 bytes.
- * @param value_len Takes the length of the value.
+ * @param key_name_len The length of the name in bytes.
+ * @param value Receives the value, at most 256 bytes.
+ * @param value_len Receives the length of the value.
  * @retval CS_ERR_ACCESS There is no such key.
- * @retval CS_ERR_TOO_BIG The value is longer.
+ * @retval CS_ERR_TOO_BIG The value exceeds 256 bytes.
  */
 cs_error_t confdb_key_get(
 	confdb_handle_t handle,
@@ -353,13 +355,13 @@ cs_error_t confdb_key_get(
 /**
  * Reads a key with its type.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param value Takes the value, at most 256 bytes.
- * @param value_len Takes the length of the value.
- * @param type Takes its type.
+ * @param value Receives the value, at most 256 bytes.
+ * @param value_len Receives the length of the value.
+ * @param type Receives its type.
  * @retval CS_ERR_ACCESS There is no such key.
- * @retval CS_ERR_TOO_BIG The value is longer.
+ * @retval CS_ERR_TOO_BIG The value exceeds 256 bytes.
  */
 cs_error_t confdb_key_get_typed(
 	confdb_handle_t handle,
@@ -372,12 +374,12 @@ cs_error_t confdb_key_get_typed(
 /**
  * Reads a key of any length.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param value Where the value goes. A pointer that is NULL takes memory with the value,
- *   which the caller frees.
- * @param value_len Takes the length of the value.
- * @param type Takes its type.
+ * @param value Points to the buffer for the value. If *value is NULL, the
+ *   library allocates the buffer and the caller frees it.
+ * @param value_len Receives the length of the value.
+ * @param type Receives its type.
  * @retval CS_ERR_ACCESS There is no such key.
  */
 cs_error_t confdb_key_get_typed2(
@@ -389,17 +391,17 @@ cs_error_t confdb_key_get_typed2(
 	confdb_value_types_t *type);
 
 /**
- * Gives a key another value of the same type.
+ * Replaces the value of a key, keeping its type.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param key_name_len Bytes of the name.
- * @param old_value Has no effect.
- * @param old_value_len Has no effect.
+ * @param key_name_len The length of the name in bytes.
+ * @param old_value Ignored.
+ * @param old_value_len Ignored.
  * @param new_value The value, copied.
- * @param new_value_len Bytes of the value.
- * @retval CS_ERR_ACCESS There is no such key, the value is not allowed, or this user
- *   may not write the key.
+ * @param new_value_len The length of the value in bytes.
+ * @retval CS_ERR_ACCESS There is no such key, the value is invalid, or this
+ *   user may not write the key.
  */
 cs_error_t confdb_key_replace(
 	confdb_handle_t handle,
@@ -412,15 +414,15 @@ cs_error_t confdb_key_replace(
 	size_t new_value_len);
 
 /**
- * Adds one to a number, or takes one away. The number wraps at the bounds of its
- * type.
+ * Increments or decrements an integer key. The value wraps around at the limits
+ * of its type.
  *
- * @param parent_object_handle The object that has the key.
+ * @param parent_object_handle The object that contains the key.
  * @param key_name Its name.
- * @param key_name_len Bytes of the name.
- * @param value Takes the new value, cut to 32 bits.
- * @retval CS_ERR_ACCESS There is no such key, it is no integer, or this user may not
- *   write it.
+ * @param key_name_len The length of the name in bytes.
+ * @param value Receives the new value, truncated to 32 bits.
+ * @retval CS_ERR_ACCESS There is no such key, it is not an integer, or this
+ *   user may not write it.
  */
 cs_error_t confdb_key_increment(
 	confdb_handle_t handle,
@@ -436,24 +438,24 @@ cs_error_t confdb_key_decrement(
 	unsigned int *value);
 
 /**
- * Begins a search for objects of a name.
+ * Starts a search for an object by name.
  *
- * @param parent_object_handle The object to look in.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param parent_object_handle The parent object.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_object_find_start(
 	confdb_handle_t handle,
 	hdb_handle_t parent_object_handle);
 
 /**
- * Finds an object by its name. A second call finds no other one, since names are
- * unique.
+ * Finds an object by its name. Names are unique, so a second call finds
+ * nothing.
  *
- * @param parent_object_handle The object to look in.
+ * @param parent_object_handle The parent object.
  * @param object_name The name.
- * @param object_name_len Bytes of the name.
- * @param object_handle Takes the handle of the object.
- * @retval CS_ERR_ACCESS There is none, or no other one.
+ * @param object_name_len The length of the name in bytes.
+ * @param object_handle Receives the handle of the object.
+ * @retval CS_ERR_ACCESS There is no further object with that name.
  * @retval CS_ERR_CONTEXT_NOT_FOUND confdb_object_find_start was not called.
  */
 cs_error_t confdb_object_find(
@@ -466,31 +468,31 @@ cs_error_t confdb_object_find(
 /**
  * Ends a search.
  *
- * @param parent_object_handle The object that was looked in.
- * @retval CS_ERR_LIBRARY No search has begun there.
+ * @param parent_object_handle The parent object.
+ * @retval CS_ERR_LIBRARY No search was started on that object.
  */
 cs_error_t confdb_object_find_destroy(
 	confdb_handle_t handle,
 	hdb_handle_t parent_object_handle);
 
 /**
- * Begins a walk over the objects in an object.
+ * Starts an iteration over child objects.
  *
- * @param parent_object_handle The object to look in.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param parent_object_handle The parent object.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_object_iter_start(
 	confdb_handle_t handle,
 	hdb_handle_t parent_object_handle);
 
 /**
- * Tells the next object in an object.
+ * Gets the next child object.
  *
- * @param parent_object_handle The object to look in.
- * @param object_handle Takes the handle of the next one.
- * @param object_name Takes its name, at most 256 bytes without a NUL.
- * @param object_name_len Takes the length of the name.
- * @retval CS_ERR_ACCESS There is no more.
+ * @param parent_object_handle The parent object.
+ * @param object_handle Receives the handle of the child.
+ * @param object_name Receives its name, at most 256 bytes without a NUL.
+ * @param object_name_len Receives the length of the name.
+ * @retval CS_ERR_ACCESS The iteration is complete.
  * @retval CS_ERR_CONTEXT_NOT_FOUND confdb_object_iter_start was not called.
  */
 cs_error_t confdb_object_iter(
@@ -501,20 +503,20 @@ cs_error_t confdb_object_iter(
 	size_t *object_name_len);
 
 /**
- * Ends a walk over objects.
+ * Ends an iteration over child objects.
  *
- * @param parent_object_handle The object that was looked in.
- * @retval CS_ERR_LIBRARY No walk has begun there.
+ * @param parent_object_handle The parent object.
+ * @retval CS_ERR_LIBRARY No iteration was started on that object.
  */
 cs_error_t confdb_object_iter_destroy(
 	confdb_handle_t handle,
 	hdb_handle_t parent_object_handle);
 
 /**
- * Begins a walk over the keys of an object.
+ * Starts an iteration over the keys of an object.
  *
  * @param object_handle The object.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_key_iter_start(
 	confdb_handle_t handle,
@@ -524,12 +526,13 @@ cs_error_t confdb_key_iter_start(
  * Reads the next key of an object.
  *
  * @param parent_object_handle The object.
- * @param key_name Takes the name of the key, at most 256 bytes, and a NUL.
- * @param key_name_len Takes the length of the name.
- * @param value Takes the value, at most 256 bytes.
- * @param value_len Takes the length of the value.
- * @retval CS_ERR_ACCESS There is no more.
- * @retval CS_ERR_TOO_BIG The value is longer; the next call goes on behind it.
+ * @param key_name Receives the name of the key, at most 256 bytes, and a NUL.
+ * @param key_name_len Receives the length of the name.
+ * @param value Receives the value, at most 256 bytes.
+ * @param value_len Receives the length of the value.
+ * @retval CS_ERR_ACCESS The iteration is complete.
+ * @retval CS_ERR_TOO_BIG The value exceeds 256 bytes; the next call continues
+ *   with the following key.
  * @retval CS_ERR_CONTEXT_NOT_FOUND confdb_key_iter_start was not called.
  */
 cs_error_t confdb_key_iter(
@@ -544,12 +547,13 @@ cs_error_t confdb_key_iter(
  * Reads the next key of an object with its type.
  *
  * @param parent_object_handle The object.
- * @param key_name Takes the name of the key, at most 256 bytes, and a NUL.
- * @param value Takes the value, at most 256 bytes.
- * @param value_len Takes the length of the value.
- * @param type Takes its type.
- * @retval CS_ERR_ACCESS There is no more.
- * @retval CS_ERR_TOO_BIG The value is longer; the next call goes on behind it.
+ * @param key_name Receives the name of the key, at most 256 bytes, and a NUL.
+ * @param value Receives the value, at most 256 bytes.
+ * @param value_len Receives the length of the value.
+ * @param type Receives its type.
+ * @retval CS_ERR_ACCESS The iteration is complete.
+ * @retval CS_ERR_TOO_BIG The value exceeds 256 bytes; the next call continues
+ *   with the following key.
  * @retval CS_ERR_CONTEXT_NOT_FOUND confdb_key_iter_start was not called.
  */
 cs_error_t confdb_key_iter_typed(
@@ -564,12 +568,12 @@ cs_error_t confdb_key_iter_typed(
  * Reads the next key of an object, of any length.
  *
  * @param parent_object_handle The object.
- * @param key_name Takes the name of the key, at most 256 bytes, and a NUL.
- * @param value Where the value goes. A pointer that is NULL takes memory with the value,
- *   which the caller frees.
- * @param value_len Takes the length of the value.
- * @param type Takes its type.
- * @retval CS_ERR_ACCESS There is no more.
+ * @param key_name Receives the name of the key, at most 256 bytes, and a NUL.
+ * @param value Points to the buffer for the value. If *value is NULL, the
+ *   library allocates the buffer and the caller frees it.
+ * @param value_len Receives the length of the value.
+ * @param type Receives its type.
+ * @retval CS_ERR_ACCESS The iteration is complete.
  * @retval CS_ERR_CONTEXT_NOT_FOUND confdb_key_iter_start was not called.
  */
 cs_error_t confdb_key_iter_typed2(
@@ -581,20 +585,21 @@ cs_error_t confdb_key_iter_typed2(
 	confdb_value_types_t *type);
 
 /**
- * Gives the pointer back that was stored with the handle.
+ * Gets the application context of a handle.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_context_get(
 	confdb_handle_t handle,
 	const void **context);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t confdb_context_set(
 	confdb_handle_t handle,

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Numbers of the daemon that show outside of it. Client programs seldom need
- * this file.
+ * Daemon constants that are visible to clients. Applications rarely need this
+ * file.
  */
 #ifndef CORODEFS_H_DEFINED
 #define CORODEFS_H_DEFINED
 
 #include <netinet/in.h>
 
-/** Numbers of the services, as they appear in the stats map and on the wire. */
+/** Service ids, as they appear in the stats map and on the wire. */
 enum corosync_service_types {
 	CMAP_SERVICE = 0,
 	CFG_SERVICE = 1,
@@ -21,14 +21,14 @@ enum corosync_service_types {
 	WD_SERVICE = 7,
 };
 
-/** The largest number of nodes in a cluster that the formats have room for. */
+/** The maximum number of nodes that upstream's message formats can hold. */
 #ifdef HAVE_SMALL_MEMORY_FOOTPRINT
 #define PROCESSOR_COUNT_MAX 16
 #else
 #define PROCESSOR_COUNT_MAX 384
 #endif
 
-/** Bytes of an address of either family. */
+/** Size of an IPv4 or IPv6 address buffer, in bytes. */
 #define TOTEMIP_ADDRLEN (sizeof(struct in6_addr))
 
 #endif /* CORODEFS_H_DEFINED */

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Closed process groups: processes on any nodes join a group by its name, send
- * to all its members, and see the messages and every change of the membership in
- * one order, which is the same everywhere. Link with -lcpg. Rules for handles,
- * threads, callbacks and a lost daemon: corosync/corotypes.h.
+ * Closed process groups provide totally ordered multicast. Processes on any
+ * node join a named group and send messages to its members. All members deliver
+ * the messages and the membership changes in the same order (virtual
+ * synchrony). Link with -lcpg. See corosync/corotypes.h for the rules on
+ * handles, threads, callbacks and connection loss.
  */
 #ifndef COROSYNC_CPG_H_DEFINED
 #define COROSYNC_CPG_H_DEFINED
@@ -21,30 +22,30 @@ typedef uint64_t cpg_handle_t;
 
 typedef uint64_t cpg_iteration_handle_t;
 
-/** Asked-for order of a message. Whatever is asked for, the order is CPG_TYPE_AGREED. */
+/** The requested delivery guarantee. Every value is treated as CPG_TYPE_AGREED. */
 typedef enum {
 	CPG_TYPE_UNORDERED,
 	CPG_TYPE_FIFO,
-	CPG_TYPE_AGREED,	/**< one order for all members, with the changes of the membership in it */
+	CPG_TYPE_AGREED,	/**< total order, including membership changes */
 	CPG_TYPE_SAFE
 } cpg_guarantee_t;
 
 typedef enum {
-	CPG_FLOW_CONTROL_DISABLED,	/**< sending goes on */
-	CPG_FLOW_CONTROL_ENABLED	/**< better wait */
+	CPG_FLOW_CONTROL_DISABLED,	/**< sending may continue */
+	CPG_FLOW_CONTROL_ENABLED	/**< the sender should pause */
 } cpg_flow_control_state_t;
 
-/** Why a process stands in a list of the membership callback. */
+/** Why a process is in the joined or left list of the confchg callback. */
 typedef enum {
 	CPG_REASON_UNDEFINED = 0,
-	CPG_REASON_JOIN = 1,		/**< joined: it has called cpg_join */
-	CPG_REASON_LEAVE = 2,		/**< left: it has called cpg_leave */
-	CPG_REASON_NODEDOWN = 3,	/**< left: its node has gone */
-	CPG_REASON_NODEUP = 4,		/**< joined: its node has come, with the process in the group */
-	CPG_REASON_PROCDOWN = 5		/**< left: it has ended, or has closed its connection */
+	CPG_REASON_JOIN = 1,		/**< joined: it called cpg_join */
+	CPG_REASON_LEAVE = 2,		/**< left: it called cpg_leave */
+	CPG_REASON_NODEDOWN = 3,	/**< left: its node left the membership */
+	CPG_REASON_NODEUP = 4,		/**< joined: its node joined with the process already in the group */
+	CPG_REASON_PROCDOWN = 5		/**< left: it exited or disconnected */
 } cpg_reason_t;
 
-/** What an iteration goes over. */
+/** The scope of an iteration. */
 typedef enum {
 	CPG_ITERATION_NAME_ONLY = 1,	/**< every group once, without its members */
 	CPG_ITERATION_ONE_GROUP = 2,	/**< the members of one group */
@@ -58,40 +59,40 @@ typedef enum {
 /** A process in a group. */
 struct cpg_address {
 	uint32_t nodeid;
-	uint32_t pid;		/**< as the process itself sees it */
-	uint32_t reason;	/**< cpg_reason_t; has a meaning for left and joined only */
+	uint32_t pid;		/**< in the process's own PID namespace */
+	uint32_t reason;	/**< cpg_reason_t; valid only in the left and joined lists */
 };
 
-/** Room for the name of a group, in bytes. */
+/** Maximum length of a group name, in bytes. */
 #define CPG_MAX_NAME_LENGTH 128
 
-/** A group's name: the first length bytes of value, any bytes; equal if these are. */
+/** A group name: the first length bytes of value, compared as binary data. */
 struct cpg_name {
 	uint32_t length;
 	char value[CPG_MAX_NAME_LENGTH];
 };
 
-/** The room that a list of members needs. */
+/** The required capacity of a member list. */
 #define CPG_MEMBERS_MAX 128
 
-/** One step of an iteration. nodeid and pid are 0 with CPG_ITERATION_NAME_ONLY. */
+/** One entry of an iteration. nodeid and pid are 0 with CPG_ITERATION_NAME_ONLY. */
 struct cpg_iteration_description_t {
 	struct cpg_name group;
 	uint32_t nodeid;
 	uint32_t pid;
 };
 
-/** Names one membership of nodes: the node that formed it, and a number that grows. */
+/** Identifies a ring by its representative node and an increasing sequence number. */
 struct cpg_ring_id {
 	uint32_t nodeid;
 	uint64_t seq;
 };
 
 /**
- * A message has come, possibly one of the receiver's own.
+ * Delivers a message. Senders receive their own messages too.
  *
- * @param msg The message. It may be changed in place until the callback returns,
- *   and has no alignment that could be counted on.
+ * @param msg The message. It may be modified in place until the callback
+ *   returns, and may be unaligned.
  * @param msg_len Its length in bytes.
  */
 typedef void (*cpg_deliver_fn_t)(
@@ -103,9 +104,9 @@ typedef void (*cpg_deliver_fn_t)(
 	size_t msg_len);
 
 /**
- * The membership of the group has changed. A process that joins sees itself
- * among those who joined, one that leaves sees itself among those who left, and
- * after that nothing more.
+ * Reports a change of the group's membership. A joining process finds itself in
+ * joined_list. A leaving process finds itself in left_list, and receives no
+ * further events.
  */
 typedef void (*cpg_confchg_fn_t)(
 	cpg_handle_t handle,
@@ -114,7 +115,7 @@ typedef void (*cpg_confchg_fn_t)(
 	const struct cpg_address *left_list, size_t left_list_entries,
 	const struct cpg_address *joined_list, size_t joined_list_entries);
 
-/** The membership of nodes has changed; member_list has their ids. */
+/** Reports a change of the cluster membership; member_list holds the node ids. */
 typedef void (*cpg_totem_confchg_fn_t)(
 	cpg_handle_t handle,
 	struct cpg_ring_id ring_id,
@@ -126,12 +127,12 @@ typedef struct {
 	cpg_confchg_fn_t cpg_confchg_fn;
 } cpg_callbacks_t;
 
-/** What model structures begin with; model says which one it is. */
+/** The common prefix of the model structures; model identifies the type. */
 typedef struct {
 	cpg_model_t model;
 } cpg_model_data_t;
 
-/** Flag of cpg_model_v1_data_t: the totem callback is also made once after the join. */
+/** Flag of cpg_model_v1_data_t: the totem callback is also invoked once after cpg_join. */
 #define CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF 0x01
 
 typedef struct {
@@ -143,12 +144,14 @@ typedef struct {
 } cpg_model_v1_data_t;
 
 /**
- * Connects, without a callback for the membership of nodes.
+ * Connects to the CPG service. To receive cluster membership changes too, use
+ * cpg_model_initialize.
  *
- * @param handle Takes the new handle.
- * @param callbacks Copied; NULL for none.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @param callbacks The callbacks, which are copied; may be NULL.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t cpg_initialize(
@@ -156,16 +159,17 @@ cs_error_t cpg_initialize(
 	cpg_callbacks_t *callbacks);
 
 /**
- * Connects.
+ * Connects to the CPG service with a callback model.
  *
- * @param handle Takes the new handle.
+ * @param handle Receives the new handle.
  * @param model CPG_MODEL_V1.
- * @param model_data A cpg_model_v1_data_t, copied; NULL for no callbacks. Its
- *   member model is set by the caller too.
- * @param context The first value for cpg_context_get.
- * @retval CS_ERR_INVALID_PARAM There is no such model, or no such flag.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param model_data A cpg_model_v1_data_t, copied; NULL for no callbacks. The
+ *   caller must also set its model field.
+ * @param context The initial value for cpg_context_get.
+ * @retval CS_ERR_INVALID_PARAM The model or a flag is unknown.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t cpg_model_initialize(
@@ -175,114 +179,120 @@ cs_error_t cpg_model_initialize(
 	void *context);
 
 /**
- * Leaves the group, if one was joined, and closes the connection. The handle is
- * gone whatever the result.
+ * Leaves the group and closes the connection. It is not an error if no group
+ * was joined. The handle becomes invalid regardless of the result.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection was lost already.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection was already lost.
  */
 cs_error_t cpg_finalize(
 	cpg_handle_t handle);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it. Its peer
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it. Its peer
  * credentials are those of the daemon.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t cpg_fd_get(
 	cpg_handle_t handle,
 	int *fd);
 
 /**
- * Tells the length of the longest message that is not sent in pieces.
+ * Gets the maximum size of an unfragmented message.
  *
- * @param size Takes the length in bytes.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param size Receives the length in bytes.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t cpg_max_atomic_msgsize_get(
 	cpg_handle_t handle,
 	uint32_t *size);
 
 /**
- * Gives back the pointer of cpg_model_initialize or cpg_context_set.
+ * Gets the application context of a handle. It is set by cpg_model_initialize
+ * or cpg_context_set.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t cpg_context_get(
 	cpg_handle_t handle,
 	void **context);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t cpg_context_set(
 	cpg_handle_t handle,
 	void *context);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_TRY_AGAIN With CS_DISPATCH_ONE_NONBLOCKING: nothing is queued.
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_TRY_AGAIN The mode is CS_DISPATCH_ONE_NONBLOCKING and no event
+ *   is queued.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_dispatch(
 	cpg_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Joins a group; a handle is in one group at most. The membership callback for
- * the join is the first event of the group, and messages follow it.
+ * Joins a process group. A handle can be in at most one group. The confchg
+ * callback for the join precedes all messages of the group.
  *
- * @param group Its name, 0 to CPG_MAX_NAME_LENGTH bytes.
- * @retval CS_ERR_NAME_TOO_LONG The length is above CPG_MAX_NAME_LENGTH.
- * @retval CS_ERR_EXIST The handle has joined already, or this process is in that
- *   group through another handle.
- * @retval CS_ERR_TRY_AGAIN The membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param group The group name, 0 to CPG_MAX_NAME_LENGTH bytes.
+ * @retval CS_ERR_NAME_TOO_LONG The name is longer than CPG_MAX_NAME_LENGTH.
+ * @retval CS_ERR_EXIST The handle is already in a group, or the process has
+ *   joined this group through another handle.
+ * @retval CS_ERR_TRY_AGAIN A membership change is in progress.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_join(
 	cpg_handle_t handle,
 	const struct cpg_name *group);
 
 /**
- * Leaves the group. The last event on the handle is the membership callback in
- * which the caller has left. With the C daemon the handle cannot join again:
- * finalize it.
+ * Leaves a process group. The last event on the handle is the confchg callback
+ * that reports the leave. With the upstream daemon the handle cannot join
+ * again, so finalize it.
  *
  * @param group The name that was joined.
  * @retval CS_ERR_NOT_EXIST The handle is not in that group.
- * @retval CS_ERR_NAME_TOO_LONG The length is above CPG_MAX_NAME_LENGTH.
- * @retval CS_ERR_TRY_AGAIN The membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_NAME_TOO_LONG The name is longer than CPG_MAX_NAME_LENGTH.
+ * @retval CS_ERR_TRY_AGAIN A membership change is in progress.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_leave(
 	cpg_handle_t handle,
 	const struct cpg_name *group);
 
 /**
- * Sends a message to the members of the group, the caller among them. It is
- * taken when the call returns, and delivered through cpg_dispatch later. One that
- * is longer than cpg_max_atomic_msgsize_get says is sent in pieces, which the
- * receiving libraries put together; the call then waits for each piece. Without
- * a group joined the message goes nowhere, and that is no error.
+ * Multicasts a message to the group in total order. The call returns once the
+ * message is queued; all members, including the sender, receive it later
+ * through cpg_dispatch. A message above the size from
+ * cpg_max_atomic_msgsize_get is fragmented, and reassembled by the receiving
+ * libraries; the call then blocks for each fragment. If the handle has not
+ * joined a group, the message is silently discarded.
  *
  * @param guarantee CPG_TYPE_AGREED.
- * @param iovec Pieces of the message in this process's memory.
- * @param iov_len Number of pieces.
+ * @param iovec The buffers that make up the message.
+ * @param iov_len The number of buffers.
  * @retval CS_ERR_TRY_AGAIN The queue is full, or the membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_mcast_joined(
 	cpg_handle_t handle,
@@ -293,13 +303,14 @@ cs_error_t cpg_mcast_joined(
 /**
  * Lists the members of any group.
  *
- * @param groupName Name of the group; one that nobody is in has no members.
- * @param member_list Takes the members; it has room for CPG_MEMBERS_MAX.
- * @param member_list_entries Takes their number.
- * @retval CS_ERR_INVALID_PARAM One of the last two is NULL.
- * @retval CS_ERR_NAME_TOO_LONG The length is above CPG_MAX_NAME_LENGTH.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param groupName The group name. An unknown group has no members.
+ * @param member_list Receives the members; it must hold CPG_MEMBERS_MAX
+ *   entries.
+ * @param member_list_entries Receives their number.
+ * @retval CS_ERR_INVALID_PARAM member_list or member_list_entries is NULL.
+ * @retval CS_ERR_NAME_TOO_LONG The name is longer than CPG_MAX_NAME_LENGTH.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_membership_get(
 	cpg_handle_t handle,
@@ -308,36 +319,36 @@ cs_error_t cpg_membership_get(
 	int *member_list_entries);
 
 /**
- * Tells the id of this node.
+ * Gets the local node id.
  *
- * @param local_nodeid Takes the id.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param local_nodeid Receives the id.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_local_get(
 	cpg_handle_t handle,
 	unsigned int *local_nodeid);
 
 /**
- * Tells whether sending should pause. It never says so in this series: a full
- * queue shows as CS_ERR_TRY_AGAIN of cpg_mcast_joined.
+ * Gets the flow control state. It is always disabled; cpg_mcast_joined signals
+ * back-pressure with CS_ERR_TRY_AGAIN instead.
  *
- * @param flow_control_enabled Takes CPG_FLOW_CONTROL_DISABLED.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param flow_control_enabled Receives CPG_FLOW_CONTROL_DISABLED.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t cpg_flow_control_state_get(
 	cpg_handle_t handle,
 	cpg_flow_control_state_t *flow_control_enabled);
 
 /**
- * Allocates a buffer for cpg_zcb_mcast_joined.
+ * Allocates a message buffer for cpg_zcb_mcast_joined.
  *
  * @param size Its size in bytes.
- * @param buffer Takes its address.
- * @retval CS_ERR_NO_MEMORY There is no memory for it.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost, or the system refused a file or
- *   a mapping.
+ * @param buffer Receives its address.
+ * @retval CS_ERR_NO_MEMORY The buffer could not be allocated.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost, or a file or
+ *   memory mapping could not be created.
  */
 cs_error_t cpg_zcb_alloc(
 	cpg_handle_t handle,
@@ -345,27 +356,27 @@ cs_error_t cpg_zcb_alloc(
 	void **buffer);
 
 /**
- * Frees such a buffer.
+ * Frees a buffer from cpg_zcb_alloc.
  *
  * @param buffer A pointer from cpg_zcb_alloc on the same handle.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_zcb_free(
 	cpg_handle_t handle,
 	void *buffer);
 
 /**
- * Sends what is in such a buffer, as cpg_mcast_joined does. The buffer may be
- * used again when the call returns.
+ * Multicasts a buffer from cpg_zcb_alloc. It behaves like cpg_mcast_joined. The
+ * buffer can be reused when the call returns.
  *
  * @param guarantee CPG_TYPE_AGREED.
  * @param msg A pointer from cpg_zcb_alloc on the same handle.
- * @param msg_len Bytes to send, at most what was allocated.
- * @retval CS_ERR_TOO_BIG More than 1 MiB.
+ * @param msg_len Bytes to send, at most the size of the buffer.
+ * @retval CS_ERR_TOO_BIG The message is larger than 1 MiB.
  * @retval CS_ERR_TRY_AGAIN The queue is full, or the membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_zcb_mcast_joined(
 	cpg_handle_t handle,
@@ -374,16 +385,17 @@ cs_error_t cpg_zcb_mcast_joined(
 	size_t msg_len);
 
 /**
- * Begins an iteration over groups, of this moment: later changes do not show.
+ * Starts an iteration over a snapshot of the groups. Later changes are not
+ * visible.
  *
- * @param iteration_type What to go over.
+ * @param iteration_type The scope of the iteration.
  * @param group The group with CPG_ITERATION_ONE_GROUP, otherwise NULL.
- * @param cpg_iteration_handle Takes the handle of the iteration.
- * @retval CS_ERR_INVALID_PARAM cpg_iteration_handle is NULL, there is no such
- *   type, or group is there with the wrong type or missing with the right one.
- * @retval CS_ERR_NAME_TOO_LONG The length is above CPG_MAX_NAME_LENGTH.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param cpg_iteration_handle Receives the handle of the iteration.
+ * @retval CS_ERR_INVALID_PARAM cpg_iteration_handle is NULL, iteration_type is
+ *   unknown, or group does not match iteration_type.
+ * @retval CS_ERR_NAME_TOO_LONG The name is longer than CPG_MAX_NAME_LENGTH.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_iteration_initialize(
 	cpg_handle_t handle,
@@ -392,26 +404,27 @@ cs_error_t cpg_iteration_initialize(
 	cpg_iteration_handle_t *cpg_iteration_handle);
 
 /**
- * Takes the next step.
+ * Gets the next entry of a group iteration.
  *
  * @param handle The handle of the iteration.
- * @param description Takes what was found.
- * @retval CS_ERR_NO_SECTIONS That was all; the next call begins anew.
+ * @param description Receives the entry.
+ * @retval CS_ERR_NO_SECTIONS There are no more entries; the next call starts
+ *   from the beginning.
  * @retval CS_ERR_INVALID_PARAM description is NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_iteration_next(
 	cpg_iteration_handle_t handle,
 	struct cpg_iteration_description_t *description);
 
 /**
- * Ends an iteration. Finalizing the connection ends its iterations too, but does
- * not free their handles here.
+ * Ends a group iteration. Finalizing the connection also ends its iterations,
+ * but does not free their handles in the client.
  *
  * @param handle The handle of the iteration.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t cpg_iteration_finalize(
 	cpg_iteration_handle_t handle);

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Extended virtual synchrony, the interface of corosync 1.x: messages to groups,
- * and the configurations of nodes in which they were delivered. Link with -levs.
- * Rules for handles, threads, callbacks and a lost daemon: corosync/corotypes.h.
+ * The extended virtual synchrony (EVS) interface of corosync 1.x multicasts
+ * messages to groups, and reports the node configurations in which they are
+ * delivered. Link with -levs. See corosync/corotypes.h for the rules on
+ * handles, threads, callbacks and connection loss.
  *
- * New programs use closed process groups, corosync/cpg.h. They are told which
- * processes are in a group, and not only which nodes are in the ring.
+ * New applications should use closed process groups (corosync/cpg.h), which
+ * report the processes in a group and not only the nodes in the ring.
  *
- * The service runs beside the daemon, in corosync-plugin(8). An administrator
- * loads it on each node: corosync-cfgtool --load corosync_evs.
+ * The service runs out of process, in corosync-plugin(8). Load it on each node
+ * with corosync-cfgtool --load corosync_evs.
  */
 #ifndef COROSYNC_EVS_H_DEFINED
 #define COROSYNC_EVS_H_DEFINED
@@ -26,7 +27,7 @@ extern "C" {
 
 typedef uint64_t evs_handle_t;
 
-/** Names of cs_error_t and cs_dispatch_flags_t in programs from before corosync 1.0. */
+/** Pre-1.0 aliases of cs_error_t and cs_dispatch_flags_t. */
 typedef cs_error_t evs_error_t;
 #define EVS_DISPATCH_ONE CS_DISPATCH_ONE
 #define EVS_DISPATCH_ALL CS_DISPATCH_ALL
@@ -45,7 +46,7 @@ typedef cs_error_t evs_error_t;
 #define EVS_ERR_SECURITY CS_ERR_SECURITY
 #define EVS_ERR_TOO_MANY_GROUPS CS_ERR_TOO_MANY_GROUPS
 
-/** The order of messages. All of them mean EVS_TYPE_AGREED. */
+/** The requested delivery guarantee. Every value is treated as EVS_TYPE_AGREED. */
 typedef enum {
 	EVS_TYPE_UNORDERED,
 	EVS_TYPE_FIFO,
@@ -53,10 +54,10 @@ typedef enum {
 	EVS_TYPE_SAFE
 } evs_guarantee_t;
 
-/** Bytes of an address of either family. */
+/** Size of an IPv4 or IPv6 address buffer, in bytes. */
 #define TOTEMIP_ADDRLEN (sizeof(struct in6_addr))
 
-/** The name of a group: all 32 bytes count. */
+/** A group name; all 32 bytes are significant. */
 struct evs_group {
 	char key[32];
 };
@@ -66,7 +67,7 @@ struct evs_ring_id {
 	unsigned long long seq;
 };
 
-/** A message has come, from a program on that node. */
+/** Delivers a message that was sent on node nodeid. */
 typedef void (*evs_deliver_fn_t)(
 	hdb_handle_t handle,
 	unsigned int nodeid,
@@ -74,8 +75,9 @@ typedef void (*evs_deliver_fn_t)(
 	size_t msg_len);
 
 /**
- * The configuration has changed: node ids of its members, and of those that have
- * left and joined. The first call tells the present one. ring_id is always NULL.
+ * Reports a configuration change with the ids of the current, departed and
+ * joined nodes. The first call reports the current configuration. ring_id is
+ * always NULL.
  */
 typedef void (*evs_confchg_fn_t)(
 	hdb_handle_t handle,
@@ -90,13 +92,13 @@ typedef struct {
 } evs_callbacks_t;
 
 /**
- * Connects.
+ * Connects to the EVS service.
  *
- * @param handle Takes the new handle.
- * @param callbacks Copied; NULL for none.
- * @retval CS_ERR_TRY_AGAIN There is no daemon, or it is not ready yet.
+ * @param handle Receives the new handle.
+ * @param callbacks The callbacks, which are copied; may be NULL.
+ * @retval CS_ERR_TRY_AGAIN The daemon is not running or not ready yet.
  * @retval CS_ERR_NOT_EXIST The service is not loaded on this node.
- * @retval CS_ERR_SECURITY The daemon does not admit this user and group.
+ * @retval CS_ERR_SECURITY The caller's user and group are not authorized.
  */
 cs_error_t evs_initialize(
 	evs_handle_t *handle,
@@ -105,61 +107,64 @@ cs_error_t evs_initialize(
 /**
  * Closes the connection.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t evs_finalize(
 	evs_handle_t handle);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it.
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t evs_fd_get(
 	evs_handle_t handle,
 	int *fd);
 
 /**
- * Gives the pointer back that was stored with the handle.
+ * Gets the application context of a handle.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t evs_context_get(
 	evs_handle_t handle,
 	void **context);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t evs_context_set(
 	evs_handle_t handle,
 	void *context);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t evs_dispatch(
 	evs_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Joins groups: their messages are delivered from now on. Joining one twice is
- * no error, and takes leaving it twice.
+ * Joins one or more groups. Their messages are delivered from then on. Joins
+ * are counted, so a group that was joined twice must be left twice.
  *
  * @param groups The groups.
- * @param group_cnt How many.
- * @retval CS_ERR_TOO_MANY_GROUPS More than 50 in one call.
- * @retval CS_ERR_TRY_AGAIN There is no quorum.
+ * @param group_cnt The number of groups.
+ * @retval CS_ERR_TOO_MANY_GROUPS group_cnt exceeds 50.
+ * @retval CS_ERR_TRY_AGAIN The partition is not quorate.
  */
 cs_error_t evs_join(
 	evs_handle_t handle,
@@ -167,12 +172,13 @@ cs_error_t evs_join(
 	size_t group_cnt);
 
 /**
- * Leaves groups.
+ * Leaves one or more groups.
  *
  * @param groups The groups.
- * @param group_cnt How many.
- * @retval CS_ERR_NOT_EXIST One of them was not joined; those before it are left.
- * @retval CS_ERR_TRY_AGAIN There is no quorum.
+ * @param group_cnt The number of groups.
+ * @retval CS_ERR_NOT_EXIST A group was not joined; the groups before it in the
+ *   list have been left.
+ * @retval CS_ERR_TRY_AGAIN The partition is not quorate.
  */
 cs_error_t evs_leave(
 	evs_handle_t handle,
@@ -182,11 +188,12 @@ cs_error_t evs_leave(
 /**
  * Sends a message to all groups that this handle has joined.
  *
- * @param guarantee Any; the order is always agreed.
- * @param iovec The parts of the message.
- * @param iov_len How many, at most 62.
- * @retval CS_ERR_TRY_AGAIN Nothing was sent: the ring takes no message at the moment.
- * @retval CS_ERR_INVALID_PARAM There are too many parts, or too many bytes.
+ * @param guarantee Ignored; messages are always delivered in agreed order.
+ * @param iovec The buffers that make up the message.
+ * @param iov_len The number of buffers, at most 62.
+ * @retval CS_ERR_TRY_AGAIN The ring cannot accept the message now.
+ * @retval CS_ERR_INVALID_PARAM The message has too many buffers or is too
+ *   large.
  */
 cs_error_t evs_mcast_joined(
 	evs_handle_t handle,
@@ -197,13 +204,14 @@ cs_error_t evs_mcast_joined(
 /**
  * Sends a message to groups. The sender need not have joined them.
  *
- * @param guarantee Any; the order is always agreed.
+ * @param guarantee Ignored; messages are always delivered in agreed order.
  * @param groups The groups.
- * @param group_cnt How many.
- * @param iovec The parts of the message.
- * @param iov_len How many, at most 62.
- * @retval CS_ERR_TRY_AGAIN Nothing was sent: the ring takes no message at the moment.
- * @retval CS_ERR_INVALID_PARAM There are too many parts, or too many bytes.
+ * @param group_cnt The number of groups.
+ * @param iovec The buffers that make up the message.
+ * @param iov_len The number of buffers, at most 62.
+ * @retval CS_ERR_TRY_AGAIN The ring cannot accept the message now.
+ * @retval CS_ERR_INVALID_PARAM The message has too many buffers or is too
+ *   large.
  */
 cs_error_t evs_mcast_groups(
 	evs_handle_t handle,
@@ -214,13 +222,14 @@ cs_error_t evs_mcast_groups(
 	unsigned int iov_len);
 
 /**
- * Tells the present configuration.
+ * Gets the current membership.
  *
- * @param local_nodeid Takes the id of this node; may be NULL.
- * @param member_list Takes the node ids of the members; may be NULL.
- * @param member_list_entries How many there is room for; takes how many there are.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_TRY_AGAIN There is no quorum.
+ * @param local_nodeid Receives the id of this node; may be NULL.
+ * @param member_list Receives the node ids of the members; may be NULL.
+ * @param member_list_entries On entry, the capacity of member_list; on return,
+ *   the number of members.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_TRY_AGAIN The partition is not quorate.
  */
 cs_error_t evs_membership_get(
 	evs_handle_t handle,

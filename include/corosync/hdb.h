@@ -2,17 +2,18 @@
 
 /*
  * A handle database: a table of reference-counted objects that are named by
- * 64-bit handles. It is libqb's, under other names; a program that uses it links
- * with -lqb. The client libraries need nothing of it, and it is here for
- * programs that have always found it here. Without libqb's headers, this file
- * declares only hdb_handle_t and its formats.
+ * 64-bit handles. It wraps libqb's, so an application that uses it must link
+ * with -lqb. The client libraries do not use it; it exists for source
+ * compatibility. Without libqb's headers, this file declares only hdb_handle_t
+ * and its formats.
  *
- * An object lives while its count is above zero. hdb_handle_create gives it a
- * count of one, hdb_handle_get adds one, hdb_handle_put takes one away, and
- * hdb_handle_destroy marks it as going and takes the first one away. The
- * functions with a result give 0, or a negative errno value (-EBADF for a handle
- * that does not exist); hdb_error_to_cs of corosync/corotypes.h translates it.
- * Several threads may use one database; one thread at a time iterates over it.
+ * An object lives while it has references. hdb_handle_create returns it with
+ * one reference, hdb_handle_get acquires another, and hdb_handle_put releases
+ * one. hdb_handle_destroy marks the object for deletion and releases the
+ * initial reference. Functions with a result return 0, or a negative errno
+ * value (-EBADF for a handle that does not exist); hdb_error_to_cs of
+ * corosync/corotypes.h translates it. Several threads may share a database, but
+ * only one at a time may iterate over it.
  */
 #ifndef HDB_H_DEFINED
 #define HDB_H_DEFINED
@@ -80,7 +81,7 @@ static inline void hdb_database_lock_destroy(pthread_mutex_t *mutex)
 	pthread_mutex_destroy(mutex);
 }
 
-/** Makes a database that was not declared with DECLARE_HDB_DATABASE usable. */
+/** Initializes a database that was not declared with DECLARE_HDB_DATABASE. */
 static inline void hdb_create(struct hdb_handle_database *handle_database)
 {
 	qb_hdb_create(handle_database);
@@ -92,68 +93,68 @@ static inline void hdb_destroy(struct hdb_handle_database *handle_database)
 	qb_hdb_destroy(handle_database);
 }
 
-/** Allocates a zeroed object of instance_size bytes, and names it. */
+/** Allocates a zeroed object of instance_size bytes and returns its handle. */
 static inline int hdb_handle_create(struct hdb_handle_database *handle_database,
 				    int instance_size, hdb_handle_t *handle_id_out)
 {
 	return qb_hdb_handle_create(handle_database, instance_size, handle_id_out);
 }
 
-/** Finds an object and takes a reference. */
+/** Looks up an object and acquires a reference. */
 static inline int hdb_handle_get(struct hdb_handle_database *handle_database,
 				 hdb_handle_t handle_in, void **instance)
 {
 	return qb_hdb_handle_get(handle_database, handle_in, instance);
 }
 
-/** hdb_handle_get that also finds an object that is going. */
+/** Like hdb_handle_get, but also finds an object that is marked for deletion. */
 static inline int hdb_handle_get_always(struct hdb_handle_database *handle_database,
 					hdb_handle_t handle_in, void **instance)
 {
 	return qb_hdb_handle_get_always(handle_database, handle_in, instance);
 }
 
-/** Gives a reference back; the last one destroys the object. */
+/** Releases a reference; the last one destroys the object. */
 static inline int hdb_handle_put(struct hdb_handle_database *handle_database,
 				 hdb_handle_t handle_in)
 {
 	return qb_hdb_handle_put(handle_database, handle_in);
 }
 
-/** Makes the handle invalid; the object goes with its last reference. */
+/** Invalidates the handle; the object is freed with its last reference. */
 static inline int hdb_handle_destroy(struct hdb_handle_database *handle_database,
 				     hdb_handle_t handle_in)
 {
 	return qb_hdb_handle_destroy(handle_database, handle_in);
 }
 
-/** Tells the number of references, for tests. */
+/** Returns the reference count, for tests. */
 static inline int hdb_handle_refcount_get(struct hdb_handle_database *handle_database,
 					  hdb_handle_t handle_in)
 {
 	return qb_hdb_handle_refcount_get(handle_database, handle_in);
 }
 
-/** Begins an iteration over all objects. */
+/** Starts an iteration over all objects. */
 static inline void hdb_iterator_reset(struct hdb_handle_database *handle_database)
 {
 	qb_hdb_iterator_reset(handle_database);
 }
 
-/** Takes a reference to the next object; not 0 at the end. */
+/** Acquires a reference to the next object; returns nonzero at the end. */
 static inline int hdb_iterator_next(struct hdb_handle_database *handle_database,
 				    void **instance, hdb_handle_t *handle)
 {
 	return qb_hdb_iterator_next(handle_database, instance, handle);
 }
 
-/** The lower half of a handle: its place in the table. */
+/** Returns the lower half of a handle, its table index. */
 static inline unsigned int hdb_base_convert(hdb_handle_t handle)
 {
 	return qb_hdb_base_convert(handle);
 }
 
-/** A handle of a place in the table that is taken without the check. */
+/** Converts a table index to a handle that bypasses validation. */
 static inline unsigned long long hdb_nocheck_convert(unsigned int handle)
 {
 	return qb_hdb_nocheck_convert(handle);

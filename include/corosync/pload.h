@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Load on the ring, for tests: the interface of corosync 1.x. Link with -lpload.
- * Rules for handles, threads and a lost daemon: corosync/corotypes.h.
+ * The pload interface of corosync 1.x generates message load on the ring for
+ * benchmarks. Upstream 3.1 daemons in the ring exit when a run ends. Link with
+ * -lpload. See corosync/corotypes.h for the rules on handles, threads and
+ * connection loss.
  */
 #ifndef COROSYNC_PLOAD_H_DEFINED
 #define COROSYNC_PLOAD_H_DEFINED
@@ -17,7 +19,7 @@ extern "C" {
 
 typedef uint64_t pload_handle_t;
 
-/** Errors; the values are those of cs_error_t, but for the last three. */
+/** Errors; the values are those of cs_error_t, except for the last three. */
 typedef enum {
 	PLOAD_OK = 1,
 	PLOAD_ERR_LIBRARY = 2,
@@ -34,17 +36,17 @@ typedef enum {
 	PLOAD_ERR_TOO_MANY_GROUPS = 30
 } pload_error_t;
 
-/** There is no event, and so no callback. */
+/** A placeholder; the service has no callbacks. */
 typedef struct {
 	int callback;
 } pload_callbacks_t;
 
 /**
- * Connects.
+ * Connects to the pload service.
  *
- * @param handle Takes the new handle.
- * @param callbacks Has no effect; may be NULL.
- * @retval PLOAD_ERR_TRY_AGAIN There is no daemon, or it is not ready yet.
+ * @param handle Receives the new handle.
+ * @param callbacks Ignored; may be NULL.
+ * @retval PLOAD_ERR_TRY_AGAIN The daemon is not running or not ready yet.
  */
 pload_error_t pload_initialize(
 	pload_handle_t *handle,
@@ -53,29 +55,30 @@ pload_error_t pload_initialize(
 /**
  * Closes the connection.
  *
- * @retval PLOAD_ERR_BAD_HANDLE There is no such handle.
+ * @retval PLOAD_ERR_BAD_HANDLE The handle is invalid.
  */
 pload_error_t pload_finalize(
 	pload_handle_t handle);
 
 /**
- * Tells a descriptor that hangs up when the daemon ends.
+ * Gets a descriptor that reports a hangup when the daemon exits.
  *
- * @param fd Takes the descriptor.
- * @retval PLOAD_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval PLOAD_ERR_BAD_HANDLE The handle is invalid.
  */
 pload_error_t pload_fd_get(
 	pload_handle_t handle,
 	int *fd);
 
 /**
- * Has every node of the cluster send messages, and log how long that took.
+ * Starts a load run. Every node sends the messages and logs the elapsed time.
  *
- * @param code Has no effect.
- * @param msg_count Messages that each node sends.
- * @param msg_size Bytes of each.
- * @retval PLOAD_ERR_TRY_AGAIN The ring takes no message at the moment, or there is no quorum.
- * @retval PLOAD_ERR_BAD_HANDLE There is no such handle.
+ * @param code Ignored.
+ * @param msg_count The number of messages per node.
+ * @param msg_size The message size in bytes.
+ * @retval PLOAD_ERR_TRY_AGAIN The ring cannot accept messages now, or the
+ *   partition is not quorate.
+ * @retval PLOAD_ERR_BAD_HANDLE The handle is invalid.
  */
 pload_error_t pload_start(
 	pload_handle_t handle,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Whether the part of the cluster that this node is in may act for the whole,
- * and which nodes are in it. Link with -lquorum. Rules for handles, threads,
- * callbacks and a lost daemon: corosync/corotypes.h.
+ * The quorum service reports whether the local partition is quorate, and which
+ * nodes are its members. Link with -lquorum. See corosync/corotypes.h for the
+ * rules on handles, threads, callbacks and connection loss.
  */
 #ifndef COROSYNC_QUORUM_H_DEFINED
 #define COROSYNC_QUORUM_H_DEFINED
@@ -17,12 +17,12 @@ extern "C" {
 /** Which set of callbacks a connection has. */
 typedef enum {
 	QUORUM_MODEL_V0 = 0,	/**< quorum_notification_fn_t */
-	QUORUM_MODEL_V1 = 1,	/**< two callbacks, with whole ring ids and with who came and went; since 3.1.0 */
+	QUORUM_MODEL_V1 = 1,	/**< two callbacks, with full ring ids and lists of joined and left nodes; since 3.1.0 */
 } quorum_model_t;
 
 typedef uint64_t quorum_handle_t;
 
-/** Names one membership: the node that formed it, and a number that grows. */
+/** Identifies a ring by its representative node and an increasing sequence number. */
 struct quorum_ring_id {
 	uint32_t nodeid;
 	uint64_t seq;
@@ -32,8 +32,8 @@ struct quorum_ring_id {
  * V0: the quorum or the membership has changed.
  *
  * @param quorate 1 or 0.
- * @param ring_seq Sequence of the ring id.
- * @param view_list Node ids of the members, in no order that has a meaning.
+ * @param ring_seq The ring sequence number.
+ * @param view_list Node ids of the members, in no particular order.
  */
 typedef void (*quorum_notification_fn_t)(
 	quorum_handle_t handle,
@@ -43,9 +43,9 @@ typedef void (*quorum_notification_fn_t)(
 	uint32_t *view_list);
 
 /**
- * V1: the quorum was decided for a membership. It comes after the nodelist
- * callback of the same membership. Without a quorum provider: quorate, a ring
- * id of zeros, no members.
+ * V1: reports the quorum state of a membership, after its nodelist callback.
+ * Without a quorum provider, quorate is 1, the ring id is zero and there are no
+ * members.
  */
 typedef void (*quorum_v1_quorum_notification_fn_t)(
 	quorum_handle_t handle,
@@ -54,8 +54,8 @@ typedef void (*quorum_v1_quorum_notification_fn_t)(
 	uint32_t member_list_entries, const uint32_t *member_list);
 
 /**
- * V1: the membership has changed; who has joined and left since the one before.
- * Both lists are empty in the notification that trackstart asks for.
+ * V1: reports a membership change, with the nodes that joined and left. Both
+ * lists are empty in the initial notification after quorum_trackstart.
  */
 typedef void (*quorum_v1_nodelist_notification_fn_t)(
 	quorum_handle_t handle,
@@ -68,7 +68,7 @@ typedef struct {
 	quorum_notification_fn_t quorum_notify_fn;
 } quorum_callbacks_t;
 
-/** What the model structures have in common; model says which one it is. */
+/** The common prefix of the model structures; model identifies the type. */
 typedef struct {
 	quorum_model_t model;
 } quorum_model_data_t;
@@ -84,18 +84,19 @@ typedef struct {
 	quorum_v1_nodelist_notification_fn_t nodelist_notify_fn;
 } quorum_model_v1_data_t;
 
-/* Values of quorum_type: there is no provider, or there is one. */
+/* Values of quorum_type: without and with a quorum provider. */
 #define QUORUM_FREE 0
 #define QUORUM_SET 1
 
 /**
- * Connects with callbacks of model V0.
+ * Connects to the quorum service with model V0 callbacks.
  *
- * @param handle Takes the new handle.
- * @param callbacks Copied; NULL for none.
- * @param quorum_type Takes QUORUM_FREE or QUORUM_SET; may be NULL.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @param callbacks The callbacks, which are copied; may be NULL.
+ * @param quorum_type Receives QUORUM_FREE or QUORUM_SET; may be NULL.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t quorum_initialize(
@@ -104,17 +105,18 @@ cs_error_t quorum_initialize(
 	uint32_t *quorum_type);
 
 /**
- * Connects with callbacks of a model of choice. Since 3.1.0.
+ * Connects to the quorum service with a callback model. Since 3.1.0.
  *
- * @param handle Takes the new handle.
+ * @param handle Receives the new handle.
  * @param model QUORUM_MODEL_V0 or QUORUM_MODEL_V1.
  * @param model_data The structure of that model, copied; NULL for no callbacks.
- *   Its member model is set by the caller too.
- * @param quorum_type Takes QUORUM_FREE or QUORUM_SET; may be NULL.
- * @param context The first value for quorum_context_get.
- * @retval CS_ERR_INVALID_PARAM There is no such model.
- * @retval CS_ERR_LIBRARY There is no daemon, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ *   The caller must also set its model field.
+ * @param quorum_type Receives QUORUM_FREE or QUORUM_SET; may be NULL.
+ * @param context The initial value for quorum_context_get.
+ * @retval CS_ERR_INVALID_PARAM The model is unknown.
+ * @retval CS_ERR_LIBRARY The daemon is not running, or no file descriptor is
+ *   available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t quorum_model_initialize(
@@ -127,85 +129,89 @@ cs_error_t quorum_model_initialize(
 /**
  * Closes the connection.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t quorum_finalize(
 	quorum_handle_t handle);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it.
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t quorum_fd_get(
 	quorum_handle_t handle,
 	int *fd);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_INVALID_PARAM dispatch_types has no such value.
- * @retval CS_ERR_TRY_AGAIN With CS_DISPATCH_ONE_NONBLOCKING: nothing is queued.
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_INVALID_PARAM dispatch_types is invalid.
+ * @retval CS_ERR_TRY_AGAIN The mode is CS_DISPATCH_ONE_NONBLOCKING and no event
+ *   is queued.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t quorum_dispatch(
 	quorum_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Asks whether this part of the cluster has quorum now.
+ * Checks whether the local partition is quorate.
  *
- * @param quorate Takes 1 or 0; without a provider always 1.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param quorate Receives 1 or 0; always 1 without a quorum provider.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t quorum_getquorate(
 	quorum_handle_t handle,
 	int *quorate);
 
 /**
- * Begins to track.
+ * Starts quorum and membership notifications.
  *
- * @param flags CS_TRACK_CURRENT, CS_TRACK_CHANGES, CS_TRACK_CHANGES_ONLY, OR-ed.
- *   With 0 nothing is done.
- * @retval CS_ERR_EXIST Changes are tracked already; the notification of the
- *   present state comes all the same if flags ask for it.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param flags CS_TRACK_CURRENT, CS_TRACK_CHANGES, CS_TRACK_CHANGES_ONLY,
+ *   OR-ed. 0 has no effect.
+ * @retval CS_ERR_EXIST Changes are already tracked; the current state is still
+ *   delivered if flags request it.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t quorum_trackstart(
 	quorum_handle_t handle,
 	unsigned int flags);
 
 /**
- * Ends tracking; also without a trackstart before it that is no error. Events
- * that are queued already are still dispatched.
+ * Stops quorum notifications. It is not an error if tracking was not started.
+ * Events that are already queued are still dispatched.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t quorum_trackstop(
 	quorum_handle_t handle);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t quorum_context_set(
 	quorum_handle_t handle,
 	const void *context);
 
 /**
- * Gives that pointer back.
+ * Gets the application context of a handle.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t quorum_context_get(
 	quorum_handle_t handle,

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * Votes: who has how many, what is expected, and the quorum device. The daemon
- * answers only with "provider: corosync_votequorum" in the quorum section of its
- * configuration. Link with -lvotequorum. Rules for handles, threads, callbacks
- * and a lost daemon: corosync/corotypes.h.
+ * The votequorum service manages node votes, expected votes and the quorum
+ * device; see votequorum(5). It requires "provider: corosync_votequorum" in the
+ * quorum section of corosync.conf. Link with -lvotequorum. See
+ * corosync/corotypes.h for the rules on handles, threads, callbacks and
+ * connection loss.
  */
 #ifndef COROSYNC_VOTEQUORUM_H_DEFINED
 #define COROSYNC_VOTEQUORUM_H_DEFINED
@@ -30,15 +31,15 @@ typedef uint64_t votequorum_handle_t;
 #define VOTEQUORUM_INFO_QDEVICE_MASTER_WINS 512
 #define VOTEQUORUM_INFO_QDEVICE_HAS_EXTRA_INFO 1024
 
-/** The node id under which the quorum device stands in lists. */
+/** The node id of the quorum device in lists. */
 #define VOTEQUORUM_QDEVICE_NODEID 0
-/** Room for a device's name with its NUL, so a name has 1 to 254 bytes. */
+/** Buffer size for a device name including its NUL, so a name has 1 to 254 bytes. */
 #define VOTEQUORUM_QDEVICE_MAX_NAME_LEN 255
-/** Bytes of extra information that a quorum device can give, at most. */
+/** Maximum size of a quorum device's extra information, in bytes. */
 #define VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE 4096
-/** Milliseconds without a poll after which a device counts as dead, if not configured. */
+/** Default milliseconds without a poll until a device is declared failed. */
 #define VOTEQUORUM_QDEVICE_DEFAULT_TIMEOUT 10000
-/** Milliseconds that a change of the membership waits for the device, if not configured. */
+/** Default milliseconds that a membership change waits for the device. */
 #define VOTEQUORUM_QDEVICE_DEFAULT_SYNC_TIMEOUT 30000
 
 /* States of a node. */
@@ -46,17 +47,17 @@ typedef uint64_t votequorum_handle_t;
 #define VOTEQUORUM_NODESTATE_DEAD 2
 #define VOTEQUORUM_NODESTATE_LEAVING 3
 
-/** One node as votequorum_getinfo describes it, and the cluster. */
+/** Node and cluster state, as returned by votequorum_getinfo. */
 struct votequorum_info {
 	unsigned int node_id;
 	unsigned int node_state;		/**< VOTEQUORUM_NODESTATE_... */
 	unsigned int node_votes;
-	unsigned int node_expected_votes;	/**< what that node expects the whole cluster to have */
-	unsigned int highest_expected;		/**< the largest expectation of all members */
-	unsigned int total_votes;		/**< of the members, the device included */
-	unsigned int quorum;			/**< votes needed to act */
+	unsigned int node_expected_votes;	/**< the cluster's expected votes according to that node */
+	unsigned int highest_expected;		/**< the highest expected votes of any member */
+	unsigned int total_votes;		/**< votes of the members and the device */
+	unsigned int quorum;			/**< votes required for quorum */
 	unsigned int flags;			/**< VOTEQUORUM_INFO_... */
-	unsigned int qdevice_votes;		/**< what the device has when it is alive */
+	unsigned int qdevice_votes;		/**< the device's votes when it is alive */
 	char qdevice_name[VOTEQUORUM_QDEVICE_MAX_NAME_LEN];
 };
 
@@ -65,16 +66,16 @@ typedef struct {
 	uint32_t state;		/**< VOTEQUORUM_NODESTATE_... */
 } votequorum_node_t;
 
-/** Names one membership: the node that formed it, and a number that grows. */
+/** Identifies a ring by its representative node and an increasing sequence number. */
 typedef struct {
 	uint32_t nodeid;
 	uint64_t seq;
 } votequorum_ring_id_t;
 
 /**
- * The quorum was decided, or a node's state has changed. context is that of
- * votequorum_trackstart; the list has every node known, and the device under
- * VOTEQUORUM_QDEVICE_NODEID if one is registered.
+ * Reports the quorum state or a change of a node's state. context is the value
+ * passed to votequorum_trackstart. The list holds all known nodes, and the
+ * device as VOTEQUORUM_QDEVICE_NODEID if one is registered.
  */
 typedef void (*votequorum_quorum_notification_fn_t)(
 	votequorum_handle_t handle,
@@ -83,7 +84,7 @@ typedef void (*votequorum_quorum_notification_fn_t)(
 	uint32_t node_list_entries,
 	votequorum_node_t node_list[]);
 
-/** The membership has changed; comes before the quorum callback for it. */
+/** Reports a membership change, before the corresponding quorum callback. */
 typedef void (*votequorum_nodelist_notification_fn_t)(
 	votequorum_handle_t handle,
 	uint64_t context,
@@ -91,7 +92,7 @@ typedef void (*votequorum_nodelist_notification_fn_t)(
 	uint32_t node_list_entries,
 	uint32_t node_list[]);
 
-/** The expected votes were changed. */
+/** Reports a change of the expected votes. */
 typedef void (*votequorum_expectedvotes_notification_fn_t)(
 	votequorum_handle_t handle,
 	uint64_t context,
@@ -103,7 +104,7 @@ typedef struct {
 	votequorum_nodelist_notification_fn_t votequorum_nodelist_notify_fn;
 } votequorum_callbacks_t;
 
-/** The quorum device of a node has other extra information; ei_size is 0 when it has none any more. */
+/** Reports new extra information of a node's quorum device; ei_size is 0 if it was cleared. */
 typedef void (*votequorum_qdevice_extra_info_fn_t)(
 	votequorum_handle_t handle,
 	uint64_t context,
@@ -125,13 +126,13 @@ typedef struct {
 } votequorum_model_v1_data_t;
 
 /**
- * Connects.
+ * Connects to the votequorum service.
  *
- * @param handle Takes the new handle.
- * @param callbacks Copied; NULL for none.
- * @retval CS_ERR_LIBRARY There is no daemon, it has another quorum provider or
- *   none, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @param callbacks The callbacks, which are copied; may be NULL.
+ * @retval CS_ERR_LIBRARY The daemon is not running or does not use votequorum,
+ *   or no file descriptor is available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t votequorum_initialize(
@@ -139,13 +140,14 @@ cs_error_t votequorum_initialize(
 	votequorum_callbacks_t *callbacks);
 
 /**
- * Connects as votequorum_initialize does, with more callbacks. It exists since 3.2.
+ * Connects to the votequorum service with a callback model. It supports more
+ * callbacks than votequorum_initialize. Since 3.2.
  *
- * @param handle Takes the new handle.
- * @param model The callbacks; copied; NULL for none.
- * @retval CS_ERR_LIBRARY There is no daemon, it has another quorum provider or
- *   none, or no descriptor is free.
- * @retval CS_ERR_ACCESS The daemon does not admit this user and group.
+ * @param handle Receives the new handle.
+ * @param model The callbacks, which are copied; may be NULL.
+ * @retval CS_ERR_LIBRARY The daemon is not running or does not use votequorum,
+ *   or no file descriptor is available.
+ * @retval CS_ERR_ACCESS The caller's user and group are not authorized.
  * @retval CS_ERR_TRY_AGAIN The daemon is not ready yet.
  */
 cs_error_t votequorum_model_initialize(
@@ -155,43 +157,46 @@ cs_error_t votequorum_model_initialize(
 /**
  * Closes the connection. A registered quorum device stays registered.
  *
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t votequorum_finalize(
 	votequorum_handle_t handle);
 
 /**
- * Makes the callbacks for queued events.
+ * Invokes the callbacks for queued events.
  *
- * @param dispatch_types How many, and whether to wait (cs_dispatch_flags_t).
- * @retval CS_ERR_INVALID_PARAM dispatch_types has no such value.
- * @retval CS_ERR_TRY_AGAIN With CS_DISPATCH_ONE_NONBLOCKING: nothing is queued.
- * @retval CS_ERR_BAD_HANDLE There is no such handle, or a callback has finalized it.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param dispatch_types How many events to handle and whether to block; see
+ *   cs_dispatch_flags_t.
+ * @retval CS_ERR_INVALID_PARAM dispatch_types is invalid.
+ * @retval CS_ERR_TRY_AGAIN The mode is CS_DISPATCH_ONE_NONBLOCKING and no event
+ *   is queued.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, or a callback has finalized
+ *   it.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_dispatch(
 	votequorum_handle_t handle,
 	cs_dispatch_flags_t dispatch_types);
 
 /**
- * Tells the descriptor to poll for reading; it is readable as long as events are
- * queued. The library owns it: do not read, write or close it.
+ * Gets the file descriptor to poll for events. It is readable while events are
+ * queued. The library owns it, so do not read, write or close it.
  *
- * @param fd Takes the descriptor.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param fd Receives the descriptor.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t votequorum_fd_get(
 	votequorum_handle_t handle,
 	int *fd);
 
 /**
- * Describes a node.
+ * Gets the votes and quorum state of a node.
  *
- * @param nodeid The node; 0 is this node.
- * @param info Takes the answer.
- * @retval CS_ERR_NOT_EXIST No such node was ever seen.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param nodeid The node id, or 0 for the local node.
+ * @param info Receives the result.
+ * @retval CS_ERR_NOT_EXIST The node is unknown.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_getinfo(
 	votequorum_handle_t handle,
@@ -199,32 +204,32 @@ cs_error_t votequorum_getinfo(
 	struct votequorum_info *info);
 
 /**
- * Changes the expected votes in the whole cluster.
+ * Sets the expected votes cluster-wide.
  *
- * @param expected_votes The new number.
- * @retval CS_ERR_INVALID_PARAM Fewer than the members have together, or so many
- *   that a cluster that has quorum would lose it.
- * @retval CS_ERR_NO_RESOURCES The daemon could not send it.
- * @retval CS_ERR_TRY_AGAIN The membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param expected_votes The new value.
+ * @retval CS_ERR_INVALID_PARAM The value is below the members' total votes, or
+ *   would make a quorate partition lose quorum.
+ * @retval CS_ERR_NO_RESOURCES The daemon could not send the change.
+ * @retval CS_ERR_TRY_AGAIN A membership change is in progress.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_setexpected(
 	votequorum_handle_t handle,
 	unsigned int expected_votes);
 
 /**
- * Changes the votes of a node, in the whole cluster.
+ * Sets the votes of a node cluster-wide.
  *
- * @param nodeid The node; 0 is the quorum device, not this node.
+ * @param nodeid The node id; 0 selects the quorum device, not the local node.
  * @param votes Its new votes.
- * @retval CS_ERR_NAME_NOT_FOUND No such node is known.
- * @retval CS_ERR_INVALID_PARAM The quorum that would follow is less than half of
- *   all votes, or more than all.
- * @retval CS_ERR_NO_RESOURCES The daemon could not send it.
- * @retval CS_ERR_TRY_AGAIN The membership is changing.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_NAME_NOT_FOUND The node is unknown.
+ * @retval CS_ERR_INVALID_PARAM The resulting quorum would be below half of the
+ *   total votes, or above the total.
+ * @retval CS_ERR_NO_RESOURCES The daemon could not send the change.
+ * @retval CS_ERR_TRY_AGAIN A membership change is in progress.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_setvotes(
 	votequorum_handle_t handle,
@@ -232,15 +237,15 @@ cs_error_t votequorum_setvotes(
 	unsigned int votes);
 
 /**
- * Begins to track.
+ * Starts quorum and membership notifications.
  *
- * @param context Given to each callback.
- * @param flags CS_TRACK_CURRENT, CS_TRACK_CHANGES, CS_TRACK_CHANGES_ONLY, OR-ed.
- *   With 0 nothing is done.
- * @retval CS_ERR_EXIST Changes are tracked already; the notification of the
- *   present state comes all the same if flags ask for it.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @param context Passed to each callback.
+ * @param flags CS_TRACK_CURRENT, CS_TRACK_CHANGES, CS_TRACK_CHANGES_ONLY,
+ *   OR-ed. 0 has no effect.
+ * @retval CS_ERR_EXIST Changes are already tracked; the current state is still
+ *   delivered if flags request it.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_trackstart(
 	votequorum_handle_t handle,
@@ -248,78 +253,81 @@ cs_error_t votequorum_trackstart(
 	unsigned int flags);
 
 /**
- * Ends tracking.
+ * Stops quorum notifications.
  *
- * @retval CS_ERR_NOT_EXIST Nothing is tracked.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_NOT_EXIST Tracking is not active.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_trackstop(
 	votequorum_handle_t handle);
 
 /**
- * Gives back the pointer that votequorum_context_set has stored.
+ * Gets the application context that votequorum_context_set has stored.
  *
- * @param context Takes the pointer; NULL if none was stored.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @param context Receives the pointer; NULL if none was stored.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t votequorum_context_get(
 	votequorum_handle_t handle,
 	void **context);
 
 /**
- * Stores a pointer of the caller's with the handle; the library does not follow it.
+ * Sets the application context of a handle. The library never dereferences the
+ * pointer.
  *
  * @param context The pointer, or NULL.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
  */
 cs_error_t votequorum_context_set(
 	votequorum_handle_t handle,
 	void *context);
 
 /**
- * Registers a quorum device on this node. It counts as dead until it is polled.
- * The answer comes when the whole cluster has taken note.
+ * Registers a quorum device on this node. The device is not alive until its
+ * first poll. The call returns once the registration has been distributed to
+ * the cluster.
  *
- * @param name Name of the device, 1 to 254 bytes. Registering the registered
- *   name again is no error.
+ * @param name Name of the device, 1 to 254 bytes. Registering the same name
+ *   again is not an error.
  * @retval CS_ERR_INVALID_PARAM The name is empty or too long.
- * @retval CS_ERR_ACCESS The configuration excludes a device: it has none, or
- *   options that do not go with one.
- * @retval CS_ERR_EXIST Another name is registered.
- * @retval CS_ERR_TRY_AGAIN A registration is on its way, or cannot be sent now.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_ACCESS No quorum device is configured, or the configuration
+ *   has options that are incompatible with one.
+ * @retval CS_ERR_EXIST A device with another name is registered.
+ * @retval CS_ERR_TRY_AGAIN A registration is in progress, or the request cannot
+ *   be sent now.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_qdevice_register(
 	votequorum_handle_t handle,
 	const char *name);
 
 /**
- * Removes the device of this node.
+ * Unregisters the local quorum device.
  *
  * @param name The registered name.
  * @retval CS_ERR_NOT_EXIST No device is registered.
  * @retval CS_ERR_INVALID_PARAM The name is empty, too long, or not the registered one.
- * @retval CS_ERR_TRY_AGAIN It cannot be sent now.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_TRY_AGAIN The request cannot be sent now.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_qdevice_unregister(
 	votequorum_handle_t handle,
 	const char *name);
 
 /**
- * Gives the device another name.
+ * Renames the quorum device.
  *
  * @param oldname The registered name.
  * @param newname Its new name, 1 to 254 bytes.
  * @retval CS_ERR_NOT_EXIST No device is registered.
  * @retval CS_ERR_INVALID_PARAM A name is empty or too long, or oldname is not the
  *   registered one.
- * @retval CS_ERR_TRY_AGAIN It cannot be sent now.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_TRY_AGAIN The request cannot be sent now.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_qdevice_update(
 	votequorum_handle_t handle,
@@ -327,21 +335,21 @@ cs_error_t votequorum_qdevice_update(
 	const char *newname);
 
 /**
- * Says that the device lives, and whether this node has its vote. It is to be
- * called well within quorum.device.timeout; a device that is silent for that
- * long is dead until its next poll.
+ * Reports the quorum device's liveness and vote. Call it well within
+ * quorum.device.timeout; otherwise the device is declared failed until its next
+ * poll.
  *
  * @param name The registered name.
- * @param cast_vote Not 0: this node has the votes of the device.
- * @param ring_id The membership for which that was decided, as told by the
+ * @param cast_vote Nonzero if the device votes for the local node.
+ * @param ring_id The membership that the vote applies to, as reported by the
  *   nodelist callback.
- * @retval CS_ERR_MESSAGE_ERROR ring_id is not the present membership: ask the
- *   device anew.
+ * @retval CS_ERR_MESSAGE_ERROR ring_id is stale; obtain a vote for the current
+ *   membership.
  * @retval CS_ERR_NOT_EXIST No device is registered.
  * @retval CS_ERR_INVALID_PARAM The name is empty, too long, or not the registered one.
- * @retval CS_ERR_ACCESS The configuration excludes a device.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_ACCESS The configuration does not permit a quorum device.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_qdevice_poll(
 	votequorum_handle_t handle,
@@ -350,16 +358,16 @@ cs_error_t votequorum_qdevice_poll(
 	votequorum_ring_id_t ring_id);
 
 /**
- * Says whether the node that has the device's vote may act when the device is
- * its only partner.
+ * Sets the master_wins flag of the quorum device. If it is set, a partition
+ * that has the device's vote is quorate even without a majority.
  *
  * @param name The registered name.
- * @param allow Not 0: it may.
+ * @param allow Nonzero to set the flag, 0 to clear it.
  * @retval CS_ERR_NOT_EXIST No device is registered.
  * @retval CS_ERR_INVALID_PARAM The name is empty, too long, or not the registered one.
- * @retval CS_ERR_ACCESS The configuration excludes a device.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_ACCESS The configuration does not permit a quorum device.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_qdevice_master_wins(
 	votequorum_handle_t handle,
@@ -367,20 +375,20 @@ cs_error_t votequorum_qdevice_master_wins(
 	unsigned int allow);
 
 /**
- * Gives all nodes extra information of the quorum device of this node, for
- * people to read. It exists since 3.2. Programs with a library before 3.2 are
- * not told of it.
+ * Publishes extra information about the local quorum device. It is distributed
+ * to all nodes, for display to administrators. Since 3.2. Applications that use
+ * an older library are not notified of it.
  *
  * @param ei_size Its length, at most VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE;
  *   0 clears it.
- * @param extra_info The information. Tools print a string that is given with
- *   its NUL as text. NULL clears it.
- * @retval CS_ERR_INVALID_PARAM It is too long.
+ * @param extra_info The information. Tools print it as text if it is a string
+ *   that includes its NUL. NULL clears it.
+ * @retval CS_ERR_INVALID_PARAM ei_size exceeds the maximum.
  * @retval CS_ERR_NOT_EXIST No device is registered.
- * @retval CS_ERR_ACCESS The configuration excludes a device.
- * @retval CS_ERR_TRY_AGAIN It cannot be sent now.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_ACCESS The configuration does not permit a quorum device.
+ * @retval CS_ERR_TRY_AGAIN The request cannot be sent now.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_set_qdevice_extra_info(
 	votequorum_handle_t handle,
@@ -388,17 +396,17 @@ cs_error_t votequorum_set_qdevice_extra_info(
 	const void *extra_info);
 
 /**
- * Asks for the extra information of a node's quorum device. It exists since 3.2.
+ * Gets the extra information of a node's quorum device. Since 3.2.
  *
- * @param nodeid The node.
- * @param ei_size Takes the length; 0 if there is none.
- * @param extra_info Takes the information: room for
+ * @param nodeid The node id.
+ * @param ei_size Receives the length; 0 if there is none.
+ * @param extra_info Receives the information; it must hold
  *   VOTEQUORUM_QDEVICE_EXTRA_NODEINFO_MAXSIZE bytes.
  * @retval CS_ERR_INVALID_PARAM ei_size or extra_info is NULL.
- * @retval CS_ERR_NOT_EXIST No such node was ever seen.
- * @retval CS_ERR_ACCESS The configuration excludes a device.
- * @retval CS_ERR_BAD_HANDLE There is no such handle.
- * @retval CS_ERR_LIBRARY The connection is lost.
+ * @retval CS_ERR_NOT_EXIST The node is unknown.
+ * @retval CS_ERR_ACCESS The configuration does not permit a quorum device.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid.
+ * @retval CS_ERR_LIBRARY The connection to the daemon is lost.
  */
 cs_error_t votequorum_get_qdevice_extra_info(
 	votequorum_handle_t handle,

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 
 /*
- * What the services of the SA Forum have in common: numbers, names, times and
- * errors. Layouts are those of openais 1.1.4. corosync_saf(7) tells what the
- * services do. An administrator loads them on each node, for example
- * corosync-cfgtool --load openais_lck.
+ * Common types and error codes of the SA Forum services, binary compatible with
+ * openais 1.1.4. corosync_saf(7) describes the services. Each must be loaded on
+ * every node that uses it, for example with corosync-cfgtool --load
+ * openais_lck.
  *
- * Functions may be called by several threads. Callbacks are called by the
- * dispatch function of their service, in its thread, and may use the service.
+ * The functions are thread-safe. Callbacks run in the thread that calls their
+ * service's dispatch function, and may call into the service.
  */
 #ifndef OPENAIS_SAAIS_H
 #define OPENAIS_SAAIS_H
@@ -37,7 +37,7 @@ typedef SaUint64T SaNtfIdentifierT;
 
 typedef enum { SA_FALSE = 0, SA_TRUE = 1 } SaBoolT;
 
-/** Nanoseconds: since 1970, or a duration. */
+/** A duration or a time since the epoch, in nanoseconds. */
 typedef SaInt64T SaTimeT;
 
 #define SA_TIME_END ((SaTimeT)0x7fffffffffffffffLL)
@@ -61,14 +61,14 @@ typedef struct {
 	SaUint8T value[SA_MAX_NAME_LENGTH];
 } SaNameT;
 
-/** What a program was written for. The service writes what it supports. */
+/** On entry, the requested API version; on return, the supported one. */
 typedef struct {
 	SaUint8T releaseCode;
 	SaUint8T majorVersion;
 	SaUint8T minorVersion;
 } SaVersionT;
 
-/** Which members and changes a program wants to see. */
+/** Flags that select the members and changes to track. */
 #define SA_TRACK_CURRENT 0x01
 #define SA_TRACK_CHANGES 0x02
 #define SA_TRACK_CHANGES_ONLY 0x04
@@ -76,7 +76,10 @@ typedef struct {
 #define SA_TRACK_START_STEP 0x10
 #define SA_TRACK_VALIDATE_STEP 0x20
 
-/** How much a dispatch function does: one callback, all that wait, or for ever. Only the last one waits. */
+/**
+ * Dispatch modes: one pending callback, all pending callbacks, or an endless
+ * loop. Only the last blocks.
+ */
 typedef enum {
 	SA_DISPATCH_ONE = 1,
 	SA_DISPATCH_ALL = 2,

@@ -4,10 +4,10 @@
  * The availability management framework of the SA Forum, B.01.01. Link with
  * -lSaAmf.
  *
- * It starts the programs that amf.conf names, tells them which work is theirs,
- * and gives it to others when one fails. A program registers under the name in
- * its environment variable SA_AMF_COMPONENT_NAME, and answers each callback
- * that has an invocation with saAmfResponse. corosync_saf(7) tells more.
+ * AMF starts the components defined in amf.conf(5), gives them active and
+ * standby assignments, and fails over when one fails. A component registers
+ * under the name in its environment variable SA_AMF_COMPONENT_NAME, and calls
+ * saAmfResponse for each callback that has an invocation. See corosync_saf(7).
  */
 #ifndef OPENAIS_SAAMF_H
 #define OPENAIS_SAAMF_H
@@ -20,7 +20,7 @@ extern "C" {
 
 typedef SaUint64T SaAmfHandleT;
 
-/** How a process may end that is an error. The service cannot tell these apart. */
+/** The kinds of process exit that count as errors. The service does not distinguish them. */
 #define SA_AMF_PM_ZERO_EXIT 0x1
 #define SA_AMF_PM_NON_ZERO_EXIT 0x2
 #define SA_AMF_PM_ABNORMAL_END 0x4
@@ -33,7 +33,10 @@ typedef enum {
 	SA_AMF_PM_ALL_PROCESSES = 3
 } SaAmfPmStopQualifierT;
 
-/** Who begins a health check: the service with a callback, or the program with saAmfHealthcheckConfirm. */
+/**
+ * Who invokes a health check: AMF with a callback, or the component with
+ * saAmfHealthcheckConfirm.
+ */
 typedef enum {
 	SA_AMF_HEALTHCHECK_AMF_INVOKED = 1,
 	SA_AMF_HEALTHCHECK_COMPONENT_INVOKED = 2
@@ -107,7 +110,7 @@ typedef enum {
 #define SA_AMF_CSI_TARGET_ALL 0x4
 typedef SaUint32T SaAmfCSIFlagsT;
 
-/** What the program that was active before has become. */
+/** The state of the previously active component. */
 typedef enum {
 	SA_AMF_CSI_NEW_ASSIGN = 1,
 	SA_AMF_CSI_QUIESCED = 2,
@@ -130,7 +133,7 @@ typedef union {
 	SaAmfCSIStandbyDescriptorT standbyDescriptor;
 } SaAmfCSIStateDescriptorT;
 
-/** Both are strings. An attribute with several values is there several times. */
+/** Both are strings. An attribute with several values appears once per value. */
 typedef struct {
 	SaUint8T *attrName;
 	SaUint8T *attrValue;
@@ -141,7 +144,7 @@ typedef struct {
 	SaUint32T number;
 } SaAmfCSIAttributeListT;
 
-/** A piece of work: a component service instance. */
+/** An assignment: a component service instance (CSI). */
 typedef struct {
 	SaAmfCSIFlagsT csiFlags;
 	SaNameT csiName;
@@ -224,8 +227,9 @@ typedef void (*SaAmfProtectionGroupTrackCallbackT)(const SaNameT *csiName, SaAmf
 	SaUint32T numberOfMembers, SaAisErrorT error);
 
 /**
- * One that is NULL counts as answered without an error. Exception: a program without saAmfComponentTerminateCallback is killed, others
- * may end by themselves when the service ends.
+ * A NULL callback counts as a successful response. However, when the service
+ * stops, a component without saAmfComponentTerminateCallback is killed, while
+ * the others get time to exit.
  */
 typedef struct {
 	SaAmfHealthcheckCallbackT saAmfHealthcheckCallback;
@@ -242,20 +246,23 @@ SaAisErrorT saAmfSelectionObjectGet(SaAmfHandleT amfHandle, SaSelectionObjectT *
 SaAisErrorT saAmfDispatch(SaAmfHandleT amfHandle, SaDispatchFlagsT dispatchFlags);
 SaAisErrorT saAmfFinalize(SaAmfHandleT amfHandle);
 
-/** The program takes work from then on. SA_AIS_ERR_TRY_AGAIN: the service is not ready for it yet. proxyCompName is NULL. */
+/**
+ * Makes the component eligible for assignments. proxyCompName must be NULL.
+ * SA_AIS_ERR_TRY_AGAIN: the service is not ready for it yet.
+ */
 SaAisErrorT saAmfComponentRegister(SaAmfHandleT amfHandle, const SaNameT *compName, const SaNameT *proxyCompName);
-/** Counts as an error of the component: it is started again. */
+/** Counts as a component error, so the component is restarted. */
 SaAisErrorT saAmfComponentUnregister(SaAmfHandleT amfHandle, const SaNameT *compName, const SaNameT *proxyCompName);
-/** The name in SA_AMF_COMPONENT_NAME. */
+/** Returns the name in SA_AMF_COMPONENT_NAME. */
 SaAisErrorT saAmfComponentNameGet(SaAmfHandleT amfHandle, SaNameT *compName);
 
-/** The end of a process of this node is an error of the component. */
+/** Monitors a local process; its exit counts as a component error. */
 SaAisErrorT saAmfPmStart(SaAmfHandleT amfHandle, const SaNameT *compName, SaUint64T processId, SaInt32T descendentsTreeDepth,
 	SaAmfPmErrorsT pmErrors, SaAmfRecommendedRecoveryT recommendedRecovery);
 SaAisErrorT saAmfPmStop(SaAmfHandleT amfHandle, const SaNameT *compName, SaAmfPmStopQualifierT stopQualifier, SaInt64T processId,
 	SaAmfPmErrorsT pmErrors);
 
-/** Period and key of a health check are in amf.conf. */
+/** The key and period of a health check are defined in amf.conf. */
 SaAisErrorT saAmfHealthcheckStart(SaAmfHandleT amfHandle, const SaNameT *compName, const SaAmfHealthcheckKeyT *healthcheckKey,
 	SaAmfHealthcheckInvocationT invocationType, SaAmfRecommendedRecoveryT recommendedRecovery);
 SaAisErrorT saAmfHealthcheckConfirm(SaAmfHandleT amfHandle, const SaNameT *compName, const SaAmfHealthcheckKeyT *healthcheckKey,
@@ -265,12 +272,15 @@ SaAisErrorT saAmfHealthcheckStop(SaAmfHandleT amfHandle, const SaNameT *compName
 SaAisErrorT saAmfHAStateGet(SaAmfHandleT amfHandle, const SaNameT *compName, const SaNameT *csiName, SaAmfHAStateT *haState);
 SaAisErrorT saAmfCSIQuiescingComplete(SaAmfHandleT amfHandle, SaInvocationT invocation, SaAisErrorT error);
 
-/** Who does a piece of work, and who is ready for it. */
+/** Tracks the active and standby components of a CSI. */
 SaAisErrorT saAmfProtectionGroupTrack(SaAmfHandleT amfHandle, const SaNameT *csiName, SaUint8T trackFlags,
 	SaAmfProtectionGroupNotificationBufferT *notificationBuffer);
 SaAisErrorT saAmfProtectionGroupTrackStop(SaAmfHandleT amfHandle, const SaNameT *csiName);
 
-/** Any program may report an error of any component. ErrorClear has a unit tried again that has failed too often. */
+/**
+ * Any client may report an error of any component. ErrorClear re-enables a unit
+ * that has failed too often.
+ */
 SaAisErrorT saAmfComponentErrorReport(SaAmfHandleT amfHandle, const SaNameT *erroneousComponent, SaTimeT errorDetectionTime,
 	SaAmfRecommendedRecoveryT recommendedRecovery, SaNtfIdentifierT ntfIdentifier);
 SaAisErrorT saAmfComponentErrorClear(SaAmfHandleT amfHandle, const SaNameT *compName, SaNtfIdentifierT ntfIdentifier);

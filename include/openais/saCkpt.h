@@ -2,10 +2,10 @@
 
 /*
  * The checkpoint service of the SA Forum, B.01.01 and B.02.02. Link with
- * -lSaCkpt. Define SA_CKPT_B02 before a program asks for B.02.
+ * -lSaCkpt. Define SA_CKPT_B02 before including this file to use B.02.
  *
- * A checkpoint has a name, and sections with data. All nodes have it. So a
- * program can go on where another one was when its node died.
+ * A checkpoint is a named set of data sections that is replicated to all nodes,
+ * so that a standby process can resume from it after a failover.
  */
 #ifndef OPENAIS_SACKPT_H
 #define OPENAIS_SACKPT_H
@@ -20,7 +20,10 @@ typedef SaUint64T SaCkptHandleT;
 typedef SaUint64T SaCkptCheckpointHandleT;
 typedef SaUint64T SaCkptSectionIterationHandleT;
 
-/** Exactly one of the first three. ALL_REPLICAS: a write is on all nodes when it returns. */
+/**
+ * Set exactly one of the first three flags. ALL_REPLICAS: a write is on all
+ * nodes when it returns.
+ */
 #define SA_CKPT_WR_ALL_REPLICAS 0x1
 #define SA_CKPT_WR_ACTIVE_REPLICA 0x2
 #define SA_CKPT_WR_ACTIVE_REPLICA_WEAK 0x4
@@ -30,7 +33,7 @@ typedef SaUint32T SaCkptCheckpointCreationFlagsT;
 typedef struct {
 	SaCkptCheckpointCreationFlagsT creationFlags;
 	SaSizeT checkpointSize;
-	SaTimeT retentionDuration; /* how long it lives when nobody has it open */
+	SaTimeT retentionDuration; /* lifetime after the last close */
 	SaUint32T maxSections;
 	SaSizeT maxSectionSize;
 	SaSizeT maxSectionIdSize;
@@ -41,7 +44,10 @@ typedef struct {
 #define SA_CKPT_CHECKPOINT_CREATE 0x4
 typedef SaUint32T SaCkptCheckpointOpenFlagsT;
 
-/** The only section of a checkpoint with one. In saCkptSectionCreate: the service chooses an id. */
+/**
+ * The id of a single-section checkpoint's section, and the id that makes
+ * saCkptSectionCreate generate one.
+ */
 #define SA_CKPT_DEFAULT_SECTION_ID {0, NULL}
 #define SA_CKPT_GENERATED_SECTION_ID {0, NULL}
 
@@ -81,7 +87,7 @@ typedef struct {
 	SaCkptSectionIdT sectionId;
 	void *dataBuffer;
 	SaSizeT dataSize;
-	SaOffsetT dataOffset; /* in the section */
+	SaOffsetT dataOffset; /* within the section */
 	SaSizeT readSize;
 } SaCkptIOVectorElementT;
 
@@ -129,7 +135,7 @@ SaAisErrorT saCkptSectionExpirationTimeSet(SaCkptCheckpointHandleT checkpointHan
 
 SaAisErrorT saCkptSectionIterationInitialize(SaCkptCheckpointHandleT checkpointHandle, SaCkptSectionsChosenT sectionsChosen,
 	SaTimeT expirationTime, SaCkptSectionIterationHandleT *sectionIterationHandle);
-/** The id in the descriptor lives as long as the iteration. */
+/** The id in the descriptor is valid until the iteration is finalized. */
 SaAisErrorT saCkptSectionIterationNext(SaCkptSectionIterationHandleT sectionIterationHandle, SaCkptSectionDescriptorT *sectionDescriptor);
 SaAisErrorT saCkptSectionIterationFinalize(SaCkptSectionIterationHandleT sectionIterationHandle);
 
@@ -139,7 +145,7 @@ SaAisErrorT saCkptSectionOverwrite(SaCkptCheckpointHandleT checkpointHandle, con
 	SaSizeT dataSize);
 SaAisErrorT saCkptCheckpointRead(SaCkptCheckpointHandleT checkpointHandle, SaCkptIOVectorElementT *ioVector, SaUint32T numberOfElements,
 	SaUint32T *erroneousVectorIndex);
-/** Frees what a read has allocated. */
+/** Frees a buffer that a read has allocated. */
 SaAisErrorT saCkptIOVectorElementDataFree(SaCkptCheckpointHandleT checkpointHandle, void *data);
 SaAisErrorT saCkptCheckpointSynchronize(SaCkptCheckpointHandleT checkpointHandle, SaTimeT timeout);
 SaAisErrorT saCkptCheckpointSynchronizeAsync(SaCkptCheckpointHandleT checkpointHandle, SaInvocationT invocation);

@@ -4,9 +4,9 @@
  * The cluster membership service of the SA Forum, B.01.01 and B.04.01. Link
  * with -lSaClm.
  *
- * It tells which nodes are members, and calls back once for each new view of
- * the cluster. Functions and types of B.04.01 end with _4. They go with a
- * handle of saClmInitialize_4, the others with one of saClmInitialize.
+ * It reports the member nodes, with one callback for each new view of the
+ * cluster. Functions and types of B.04.01 have the suffix _4, and require a
+ * handle from saClmInitialize_4. The others require one from saClmInitialize.
  */
 #ifndef OPENAIS_SACLM_H
 #define OPENAIS_SACLM_H
@@ -20,7 +20,7 @@ extern "C" {
 typedef SaUint64T SaClmHandleT;
 typedef SaUint32T SaClmNodeIdT;
 
-/** The node of the program. */
+/** Selects the local node. */
 #define SA_CLM_LOCAL_NODE_ID 0xffffffff
 
 #define SA_CLM_MAX_ADDRESS_LENGTH 64
@@ -42,7 +42,7 @@ typedef struct {
 	SaNameT nodeName;
 	SaBoolT member;
 	SaTimeT bootTimestamp;
-	SaUint64T initialViewNumber; /* the view in which the node came */
+	SaUint64T initialViewNumber; /* the view in which the node joined */
 } SaClmClusterNodeT;
 
 typedef enum {
@@ -102,7 +102,7 @@ typedef struct {
 	SaNtfIdentifierT notificationId;
 } SaNtfCorrelationIdsT;
 
-/** Nodes come and go without being asked, so programs hear of completed changes only. */
+/** Membership changes cannot be vetoed, so only completed changes are reported. */
 typedef enum {
 	SA_CLM_CHANGE_VALIDATE = 1,
 	SA_CLM_CHANGE_START = 2,
@@ -137,7 +137,7 @@ SaAisErrorT saClmClusterTrackStop(SaClmHandleT clmHandle);
 SaAisErrorT saClmClusterNodeGet(SaClmHandleT clmHandle, SaClmNodeIdT nodeId, SaTimeT timeout, SaClmClusterNodeT *clusterNode);
 SaAisErrorT saClmClusterNodeGetAsync(SaClmHandleT clmHandle, SaInvocationT invocation, SaClmNodeIdT nodeId);
 
-/** Free what saClmClusterTrack has allocated. */
+/** Frees a notification that saClmClusterTrack has allocated. */
 SaAisErrorT saClmClusterNotificationFree(SaClmHandleT clmHandle, SaClmClusterNotificationT *notification);
 SaAisErrorT saClmClusterNotificationFree_4(SaClmHandleT clmHandle, SaClmClusterNotificationT_4 *notification);
 
@@ -145,7 +145,7 @@ SaAisErrorT saClmInitialize_4(SaClmHandleT *clmHandle, const SaClmCallbacksT_4 *
 SaAisErrorT saClmClusterTrack_4(SaClmHandleT clmHandle, SaUint8T trackFlags, SaClmClusterNotificationBufferT_4 *notificationBuffer);
 SaAisErrorT saClmClusterNodeGet_4(SaClmHandleT clmHandle, SaClmNodeIdT nodeId, SaTimeT timeout, SaClmClusterNodeT_4 *clusterNode);
 
-/** Answer a callback that asks. None does, so invocation is always wrong. */
+/** No callback requests a response, so invocation is always invalid. */
 SaAisErrorT saClmResponse(SaClmHandleT clmHandle, SaInvocationT invocation, SaAisErrorT error);
 SaAisErrorT saClmResponse_4(SaClmHandleT clmHandle, SaInvocationT invocation, SaClmResponseT response);
 

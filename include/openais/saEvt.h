@@ -3,8 +3,8 @@
 /*
  * The event service of the SA Forum, B.01.01 and B.03.01. Link with -lSaEvt.
  *
- * Programs publish events on a channel. An event has patterns, and subscribers
- * say with filters which events they want.
+ * Publishers send events to a named channel. Subscribers select events with
+ * filters that match the events' patterns.
  */
 #ifndef OPENAIS_SAEVT_H
 #define OPENAIS_SAEVT_H
@@ -25,7 +25,7 @@ typedef SaUint32T SaEvtSubscriptionIdT;
 #define SA_EVT_CHANNEL_CREATE 0x4
 typedef SaUint8T SaEvtChannelOpenFlagsT;
 
-/** allocatedSize counts only where a function writes the pattern. */
+/** allocatedSize is used only if the pattern is an output argument. */
 typedef struct {
 	SaSizeT allocatedSize;
 	SaSizeT patternSize;
@@ -42,12 +42,12 @@ typedef struct {
 #define SA_EVT_LOWEST_PRIORITY 3
 typedef SaUint8T SaEvtEventPriorityT;
 
-/** Up to 1000 they have a meaning. NONE: not published yet. LOST: the service has dropped events. */
+/** Ids up to 1000 are reserved. NONE: not published yet. LOST: the service has dropped events. */
 #define SA_EVT_EVENTID_NONE 0
 #define SA_EVT_EVENTID_LOST 1
 typedef SaUint64T SaEvtEventIdT;
 
-/** The pattern of the event that tells of lost ones. */
+/** The pattern of the event that reports lost events. */
 #define SA_EVT_LOST_EVENT "SA_EVT_LOST_EVENT_PATTERN"
 
 #define SA_EVT_DATA_MAX_LEN (64 * 1024)
@@ -64,7 +64,7 @@ typedef struct {
 	SaEvtEventPatternT filter;
 } SaEvtEventFilterT;
 
-/** The first filter is for the first pattern, and so on. */
+/** Filters are matched against patterns by position. */
 typedef struct {
 	SaSizeT filtersNumber;
 	SaEvtEventFilterT *filters;
@@ -79,7 +79,7 @@ typedef enum {
 } SaEvtLimitIdT;
 
 typedef void (*SaEvtChannelOpenCallbackT)(SaInvocationT invocation, SaEvtChannelHandleT channelHandle, SaAisErrorT error);
-/** The program frees the event. */
+/** The application must free the event. */
 typedef void (*SaEvtEventDeliverCallbackT)(SaEvtSubscriptionIdT subscriptionId, SaEvtEventHandleT eventHandle, SaSizeT eventDataSize);
 
 typedef struct {
@@ -109,7 +109,7 @@ SaAisErrorT saEvtEventAttributesGet(SaEvtEventHandleT eventHandle, SaEvtEventPat
 	SaEvtEventPriorityT *priority, SaTimeT *retentionTime, SaNameT *publisherName, SaTimeT *publishTime, SaEvtEventIdT *eventId);
 SaAisErrorT saEvtEventPatternFree(SaEvtEventHandleT eventHandle, SaEvtEventPatternT *patterns);
 
-/** eventDataSize is the room, and then the size of the data. */
+/** eventDataSize is the buffer size on entry, and the data size on return. */
 SaAisErrorT saEvtEventDataGet(SaEvtEventHandleT eventHandle, void *eventData, SaSizeT *eventDataSize);
 
 SaAisErrorT saEvtEventPublish(SaEvtEventHandleT eventHandle, const void *eventData, SaSizeT eventDataSize, SaEvtEventIdT *eventId);
@@ -117,7 +117,7 @@ SaAisErrorT saEvtEventSubscribe(SaEvtChannelHandleT channelHandle, const SaEvtEv
 	SaEvtSubscriptionIdT subscriptionId);
 SaAisErrorT saEvtEventUnsubscribe(SaEvtChannelHandleT channelHandle, SaEvtSubscriptionIdT subscriptionId);
 
-/** Subscribers that come later do not get the event any more. */
+/** Discards a retained event, so that later subscribers do not receive it. */
 SaAisErrorT saEvtEventRetentionTimeClear(SaEvtChannelHandleT channelHandle, SaEvtEventIdT eventId);
 SaAisErrorT saEvtLimitGet(SaEvtHandleT evtHandle, SaEvtLimitIdT limitId, SaLimitValueT *limitValue);
 

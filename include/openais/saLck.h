@@ -3,9 +3,9 @@
 /*
  * The lock service of the SA Forum, B.03.01. Link with -lSaLck.
  *
- * A program opens a resource by its name, and asks for locks through what it
- * has opened. Shared locks (PR) go together, an exclusive one (EX) goes alone.
- * All nodes agree on who has which.
+ * An application opens a named resource and requests cluster-wide locks through
+ * the resource handle. Shared locks (PR) are compatible with each other; an
+ * exclusive lock (EX) conflicts with all others.
  */
 #ifndef OPENAIS_SALCK_H
 #define OPENAIS_SALCK_H
@@ -24,7 +24,7 @@ typedef SaUint64T SaLckWaiterSignalT;
 #define SA_LCK_RESOURCE_CREATE 0x1
 typedef SaUint32T SaLckResourceOpenFlagsT;
 
-/** NO_QUEUE: do not wait. ORPHAN: the lock stays when its program ends, until a purge. */
+/** NO_QUEUE: do not wait. ORPHAN: the lock outlives its owner, until saLckLockPurge. */
 #define SA_LCK_LOCK_NO_QUEUE 0x1
 #define SA_LCK_LOCK_ORPHAN 0x2
 typedef SaUint32T SaLckLockFlagsT;
@@ -53,7 +53,7 @@ typedef enum {
 
 typedef void (*SaLckResourceOpenCallbackT)(SaInvocationT invocation, SaLckResourceHandleT lockResourceHandle, SaAisErrorT error);
 typedef void (*SaLckLockGrantCallbackT)(SaInvocationT invocation, SaLckLockStatusT lockStatus, SaAisErrorT error);
-/** lockId is a lock of this program for which somebody else waits. */
+/** lockId is a lock of this process that blocks another request. */
 typedef void (*SaLckLockWaiterCallbackT)(SaLckWaiterSignalT waiterSignal, SaLckLockIdT lockId, SaLckLockModeT modeHeld,
 	SaLckLockModeT modeRequested);
 typedef void (*SaLckResourceUnlockCallbackT)(SaInvocationT invocation, SaAisErrorT error);
@@ -77,7 +77,7 @@ SaAisErrorT saLckResourceOpenAsync(SaLckHandleT lckHandle, SaInvocationT invocat
 	SaLckResourceOpenFlagsT resourceFlags);
 SaAisErrorT saLckResourceClose(SaLckResourceHandleT lockResourceHandle);
 
-/** Waits up to timeout. SA_AIS_OK does not mean that there is a lock: lockStatus says so. */
+/** Waits up to timeout. SA_AIS_OK does not mean that the lock was granted; check lockStatus. */
 SaAisErrorT saLckResourceLock(SaLckResourceHandleT lockResourceHandle, SaLckLockIdT *lockId, SaLckLockModeT lockMode,
 	SaLckLockFlagsT lockFlags, SaLckWaiterSignalT waiterSignal, SaTimeT timeout, SaLckLockStatusT *lockStatus);
 SaAisErrorT saLckResourceLockAsync(SaLckResourceHandleT lockResourceHandle, SaInvocationT invocation, SaLckLockIdT *lockId,
@@ -85,7 +85,7 @@ SaAisErrorT saLckResourceLockAsync(SaLckResourceHandleT lockResourceHandle, SaIn
 SaAisErrorT saLckResourceUnlock(SaLckLockIdT lockId, SaTimeT timeout);
 SaAisErrorT saLckResourceUnlockAsync(SaInvocationT invocation, SaLckLockIdT lockId);
 
-/** Drops the locks that programs have left behind on purpose. */
+/** Releases the orphan locks of a resource. */
 SaAisErrorT saLckLockPurge(SaLckResourceHandleT lockResourceHandle);
 SaAisErrorT saLckLimitGet(SaLckHandleT lckHandle, SaLckLimitIdT limitId, SaLimitValueT *limitValue);
 

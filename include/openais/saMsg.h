@@ -3,8 +3,9 @@
 /*
  * The message service of the SA Forum, B.03.01. Link with -lSaMsg.
  *
- * One program at a time has a queue open and takes messages. Any program sends,
- * to a queue or to a group of them. Messages stay when the receiver dies.
+ * One process at a time opens a queue and receives from it. Any process can
+ * send to a queue or a queue group. Queued messages survive the receiver's
+ * death.
  */
 #ifndef OPENAIS_SAMSG_H
 #define OPENAIS_SAMSG_H
@@ -32,11 +33,11 @@ typedef SaUint32T SaMsgQueueCreationFlagsT;
 
 typedef struct {
 	SaMsgQueueCreationFlagsT creationFlags;
-	SaSizeT size[SA_MSG_MESSAGE_LOWEST_PRIORITY + 1]; /* room for messages of each priority */
-	SaTimeT retentionTime;                            /* how long it lives when nobody has it open */
+	SaSizeT size[SA_MSG_MESSAGE_LOWEST_PRIORITY + 1]; /* capacity in bytes for each priority */
+	SaTimeT retentionTime;                            /* lifetime after the last close */
 } SaMsgQueueCreationAttributesT;
 
-/** RECEIVE_CALLBACK: call back for each message. EMPTY: drop those that wait. */
+/** RECEIVE_CALLBACK: call back for each message. EMPTY: discard queued messages. */
 #define SA_MSG_QUEUE_CREATE 0x1
 #define SA_MSG_QUEUE_RECEIVE_CALLBACK 0x2
 #define SA_MSG_QUEUE_EMPTY 0x4
@@ -188,7 +189,7 @@ SaAisErrorT saMsgMessagePeek(SaMsgQueueHandleT queueHandle, SaMsgMessageT *messa
 /** Removes exactly that message. Succeeds if it is gone already, so the call can be repeated after any error. */
 SaAisErrorT saMsgMessageAcknowledge(SaMsgQueueHandleT queueHandle, SaMsgReceiptT receipt);
 
-/** Ends the calls that wait for a message of the queue. */
+/** Cancels the calls that are blocked receiving from the queue. */
 SaAisErrorT saMsgMessageCancel(SaMsgQueueHandleT queueHandle);
 
 SaAisErrorT saMsgMessageSendReceive(SaMsgHandleT msgHandle, const SaNameT *destination, const SaMsgMessageT *sendMessage,
@@ -200,7 +201,7 @@ SaAisErrorT saMsgMessageReplyAsync(SaMsgHandleT msgHandle, SaInvocationT invocat
 SaAisErrorT saMsgQueueCapacityThresholdsSet(SaMsgQueueHandleT queueHandle, const SaMsgQueueThresholdsT *thresholds);
 SaAisErrorT saMsgQueueCapacityThresholdsGet(SaMsgQueueHandleT queueHandle, SaMsgQueueThresholdsT *thresholds);
 
-/** How much of a queue's room each message takes besides its data. */
+/** Gets the per-message overhead that counts against a queue's capacity. */
 SaAisErrorT saMsgMetadataSizeGet(SaMsgHandleT msgHandle, SaUint32T *metadataSize);
 SaAisErrorT saMsgLimitGet(SaMsgHandleT msgHandle, SaMsgLimitIdT limitId, SaLimitValueT *limitValue);
 

@@ -3,8 +3,8 @@
 /*
  * The timer service of the SA Forum, A.01.01. Link with -lSaTmr.
  *
- * Timers belong to a program, and call it back. Other nodes have no part in
- * them.
+ * Timers belong to one process and expire through a callback. They are local to
+ * the node.
  */
 #ifndef OPENAIS_SATMR_H
 #define OPENAIS_SATMR_H
@@ -30,7 +30,7 @@ typedef struct {
 	SaTimeT timerPeriodDuration;
 } SaTmrTimerAttributesT;
 
-/** timerData is what the program gave when it started the timer. */
+/** timerData is the pointer passed to saTmrTimerStart. */
 typedef void (*SaTmrTimerExpiredCallbackT)(SaTmrTimerIdT timerId, const void *timerData, SaUint64T expirationCount);
 
 typedef struct {
@@ -49,7 +49,7 @@ SaAisErrorT saTmrTimerReschedule(SaTmrHandleT timerHandle, SaTmrTimerIdT timerId
 	SaTimeT *callTime);
 SaAisErrorT saTmrTimerCancel(SaTmrHandleT timerHandle, SaTmrTimerIdT timerId, void **timerDataP);
 
-/** The next expiration counts, but does not call back. */
+/** The next expiration is counted, but does not invoke the callback. */
 SaAisErrorT saTmrPeriodicTimerSkip(SaTmrHandleT timerHandle, SaTmrTimerIdT timerId);
 SaAisErrorT saTmrTimerRemainingTimeGet(SaTmrHandleT timerHandle, SaTmrTimerIdT timerId, SaTimeT *remainingTime);
 SaAisErrorT saTmrTimerAttributesGet(SaTmrHandleT timerHandle, SaTmrTimerIdT timerId, SaTmrTimerAttributesT *timerAttributes);

@@ -12,16 +12,16 @@ import (
 
 // clientHeaders are the headers of the client libraries, with the name of the page about each.
 var clientHeaders = []struct{ file, page, about string }{
-	{"corotypes.h", "corotypes", "types and rules of the client libraries"},
+	{"corotypes.h", "corotypes", "common types and conventions of the client libraries"},
 	{"cpg.h", "cpg_overview", "closed process groups"},
-	{"cmap.h", "cmap_overview", "the map of configuration and state"},
-	{"cfg.h", "corosync_cfg_overview", "administration of the daemon"},
+	{"cmap.h", "cmap_overview", "configuration and statistics maps"},
+	{"cfg.h", "corosync_cfg_overview", "daemon administration and link status"},
 	{"quorum.h", "quorum_overview", "quorum and membership"},
 	{"votequorum.h", "votequorum_overview", "votes and the quorum device"},
-	{"sam.h", "sam_overview", "supervision of a process"},
-	{"confdb.h", "confdb_overview", "the object database of corosync 1.x"},
-	{"evs.h", "evs_overview", "extended virtual synchrony, of corosync 1.x"},
-	{"pload.h", "pload_overview", "load on the ring, of corosync 1.x"},
+	{"sam.h", "sam_overview", "process supervision and restart"},
+	{"confdb.h", "confdb_overview", "corosync 1.x object database"},
+	{"evs.h", "evs_overview", "corosync 1.x extended virtual synchrony messaging"},
+	{"pload.h", "pload_overview", "corosync 1.x load generator"},
 }
 
 // functionPages writes a page for each function of the client libraries, and one about each header, into a directory. They are
@@ -144,11 +144,11 @@ func functionPage(h *header, about string, fs []function, home map[string]string
 	case result != "":
 		b.WriteString(prose(result))
 	case len(f.errors) > 0:
-		fmt.Fprintf(&b, ".Dv %s ,\nor one of the errors below.\n", success(&f))
+		fmt.Fprintf(&b, "Returns\n.Dv %s\non success, or one of the errors below.\n", success(&f))
 	case h.file == "corotypes.h":
-		b.WriteString("The error.\n")
+		b.WriteString("Returns the corresponding error code.\n")
 	default:
-		fmt.Fprintf(&b, ".Dv CS_OK ,\nor an error of\n.Xr %s 3 .\n", sibling(f.name, home))
+		fmt.Fprintf(&b, "Returns\n.Dv CS_OK\non success, or one of the errors of\n.Xr %s 3 .\n", sibling(f.name, home))
 	}
 	if len(f.errors) > 0 {
 		b.WriteString(".Sh ERRORS\n.Bl -tag -width 4n\n")
