@@ -160,6 +160,7 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		log.Errorf("%s: %s", links, advice)
 		return nil, fmt.Errorf("%s. %s", strings.Join(changes, "; "), advice)
 	}
+	next.keepSockets(old, log)
 	next.Totem.Params.read(m, len(next.Links[0].Members), "")
 	// The C daemon computes ping timers here from the token before the reload. Versions after 3.1.7 do not.
 	next.pingTimers(m)
@@ -210,6 +211,21 @@ func (c *Config) addressChanges(old *Config) (changes []string) {
 		}
 	}
 	return changes
+}
+
+// keepSockets restores the port and TTL of the links that stay. Upstream's knet links keep their port until a restart, and so do
+// the sockets of udp and udpu, so a node that sent to the new port would no longer reach its peers.
+func (c *Config) keepSockets(old *Config, log logsys.Logger) {
+	for i := range c.Links {
+		next, was := &c.Links[i], &old.Links[i]
+		if !next.Configured || !was.Configured {
+			continue
+		}
+		if next.Port != was.Port {
+			log.Noticef("Modified entry 'totem.interface.%d.mcastport' in corosync.conf cannot be changed at run-time", i)
+		}
+		next.Port, next.TTL = was.Port, was.TTL
+	}
 }
 
 // LinkChange lists the changes of a reload on one link.
