@@ -102,7 +102,7 @@ func (e *Engine) start(r *resource) error {
 	db := e.api.DB()
 	r.state, r.period, r.max = stopped, defaultPeriod, math.MaxInt32
 	err := errors.Join(db.SetUint64(r.path+"last_updated", 0), db.SetString(r.path+"state", string(stopped)))
-	if text, gerr := db.GetString(r.path + "poll_period"); gerr == nil {
+	if text, ok := e.periodText(r); ok {
 		e.setPeriod(r, text)
 	} else {
 		err = errors.Join(err, db.SetUint64(r.path+"poll_period", uint64(r.period.Milliseconds())))
@@ -161,6 +161,17 @@ func (e *Engine) keyChanged(r *resource, ev icmap.Event, key string) {
 	e.configure(r)
 }
 
+// periodText returns poll_period, which is a number if it comes from corosync.conf. Upstream reads only a string. The wd service
+// checks at the numeric period, and would fail a resource that is sampled less often.
+func (e *Engine) periodText(r *resource) (string, bool) {
+	key := r.path + "poll_period"
+	if ms, err := e.api.DB().GetUint64(key); err == nil {
+		return strconv.FormatUint(ms, 10), true
+	}
+	text, err := e.api.DB().GetString(key)
+	return text, err == nil
+}
+
 func (e *Engine) setPeriod(r *resource, text string) {
 	ms, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32)
 	d := time.Duration(ms) * time.Millisecond
@@ -178,7 +189,7 @@ func (e *Engine) setPeriod(r *resource, text string) {
 // configure reads period and maximum and starts or stops the sampling.
 func (e *Engine) configure(r *resource) {
 	db := e.api.DB()
-	if text, err := db.GetString(r.path + "poll_period"); err == nil {
+	if text, ok := e.periodText(r); ok {
 		e.setPeriod(r, text)
 	}
 	r.stop()
