@@ -46,8 +46,8 @@ func TestEveryKeyIsDocumented(t *testing.T) {
 		if n := bytes.Count(in, []byte("\n@keys "+sectionOf(k)+"\n")); n != 1 {
 			t.Errorf("%s: section is listed %d times", k.Name, n)
 		}
-		if k.Help == "" {
-			t.Errorf("%s has no help", k.Name)
+		if !strings.HasSuffix(k.Help, ".") {
+			t.Errorf("%s has no description in complete sentences", k.Name)
 		}
 		if !bytes.Contains(b, []byte("\n.It Ic "+wordOf(k)+"\n")) {
 			t.Errorf("%s is missing", k.Name)
@@ -127,13 +127,6 @@ func TestRangesAreEnforced(t *testing.T) {
 }
 
 func TestWords(t *testing.T) {
-	for in, want := range map[string]string{
-		"on: write": "on: write", "time of": "Time of", "udpu or udp": "udpu or udp", "yes or no": "yes or no", "0 is off": "0 is off",
-	} {
-		if got := sentence(in); got != want {
-			t.Errorf("%q: %q", in, got)
-		}
-	}
 	for in, want := range map[string]string{
 		".x": "\\&.x\n", `a\b - c`: "a\\eb \\- c\n", strings.Repeat("x", lineMax) + " 'y": strings.Repeat("x", lineMax) + "\n\\&'y\n",
 	} {

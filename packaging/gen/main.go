@@ -28,8 +28,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
@@ -103,7 +101,7 @@ func keys(b *bytes.Buffer, section string) error {
 			continue
 		}
 		found = true
-		fmt.Fprintf(b, ".It Ic %s\n%s.br\n%s", wordOf(k), roff(sentence(k.Help)+"."), roff(facts(k)+"."))
+		fmt.Fprintf(b, ".It Ic %s\n%s.br\n%s", wordOf(k), roff(k.Help), roff(facts(k)+"."))
 	}
 	if !found {
 		return fmt.Errorf("the schema has no section %q", section)
@@ -130,28 +128,30 @@ func runtime(b *bytes.Buffer) {
 	}
 }
 
-// facts is the line about what may be written: type, unit, range, default, reload.
+// facts is the line about what may be written: type, unit, range, default, reload. TestConfReference in tests/netns parses it.
 func facts(k *config.Key) string {
+	if k.Ignored {
+		return "Accepted and ignored"
+	}
 	var f []string
 	switch {
 	case k.Values != nil:
 		f = append(f, "One of "+strings.Join(k.Values, ", "))
 	case k.Type == icmap.TypeString:
-		f = append(f, "Text")
+		f = append(f, "String")
 	default:
-		f = append(f, "Number ("+typeName(k.Type)+")")
-		if k.Unit != "" {
-			f = append(f, "in "+k.Unit)
-		}
-		f = append(f, limits(k))
+		f = append(f, strings.TrimSpace("Integer ("+typeName(k.Type)+"), "+limits(k)+" "+k.Unit))
 	}
-	switch {
-	case k.Default == "":
+	switch usual, conditional, _ := strings.Cut(k.Default, "; "); {
+	case usual == "":
 		f = append(f, "no default")
-	case k.Runtime && !k.Zero && k.Default != "0" && numeric(k.Type):
-		f = append(f, "default "+k.Default+" (also for 0)")
+	case conditional == "":
+		f = append(f, "default: "+usual)
 	default:
-		f = append(f, "default "+k.Default)
+		f = append(f, "default: "+usual, "default "+conditional)
+	}
+	if k.Runtime && !k.Zero && k.Default != "0" && numeric(k.Type) {
+		f = append(f, "0 selects the default")
 	}
 	return strings.Join(f, "; ") + "; reload: " + k.Reload.String()
 }
@@ -213,19 +213,6 @@ func sectionOf(k *config.Key) string {
 }
 
 func wordOf(k *config.Key) string { return k.Name[strings.LastIndexByte(k.Name, '.')+1:] }
-
-// literal are words that keep their small letter at the start of a sentence.
-var literal = map[string]bool{"knet": true, "udp": true, "udpu": true, "yes": true, "no": true, "alert": true}
-
-// sentence begins a text with a capital letter, unless it begins with a value: "on: ...", "knet, udpu or udp".
-func sentence(s string) string {
-	first, _, _ := strings.Cut(s, " ")
-	if word := strings.TrimRight(first, ":,"); word != first || literal[word] {
-		return s
-	}
-	r, n := utf8.DecodeRuneInString(s)
-	return string(unicode.ToUpper(r)) + s[n:]
-}
 
 // lineMax is the longest line of text in bytes; longer ones are hard to compare.
 const lineMax = 78
