@@ -33,7 +33,7 @@ DURATION    ?= 10m
 LDFLAGS     ?=
 SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE
 # Each step is the arguments of one make.
-LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak bench test-vm
+LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak 'bench PAGE=' microbench test-vm
 
 # That file begins with targets of its own.
 .DEFAULT_GOAL := all
@@ -77,7 +77,7 @@ test: modules ## go vet and all tests; ends with a list of skipped tests and the
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
-test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, soak, bench, test-vm
+test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, soak, bench, microbench, test-vm
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
 
@@ -121,9 +121,14 @@ netns: ## real daemons in network namespaces (root or user namespaces)
 interop: ## interoperability with Debian's corosync, its clients, Pacemaker and qdevice
 	$(GO) run ./tests/runtests ./tests/interop
 
-bench: modules ## beside the C daemon, etcd and the latest release in one run, ratios; then the Go benchmarks of the packages
+PAGE ?= docs/performance.md
+bench: modules ## measure against the C daemon, etcd and the latest release, and write the tables of docs/performance.md (TABLES='TestEtcd TestBesideC/knet': only those; PAGE=: write nothing)
+	COROSYNC_BENCH=1 COROSYNC_BENCH_PAGE='$(abspath $(PAGE))' $(GO) test -count=1 -v -timeout 3h \
+	  -run "$$(echo '$(strip $(TABLES))' | sed 's,[^ /][^ /]*,^&$$,g; s/ /|/g')" ./tests/bench
+
+.PHONY: microbench
+microbench: modules ## the Go benchmarks of the packages
 	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./libcorosync-go/...
-	@if [ -d tests/bench ]; then echo "COROSYNC_BENCH=1 $(GO) test -count=1 -v ./tests/bench"; COROSYNC_BENCH=1 $(GO) test -count=1 -v -timeout 1h ./tests/bench; fi
 
 lint: ## gofmt, go vet, import rules, golangci-lint on new files
 	@out=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$out" ]; then echo "not gofmt-ed:" $$out; exit 1; fi

@@ -36,7 +36,7 @@ var loads = []load{
 	{name: "1 node, 8 kB", nodes: 1, bytes: 8000, target: 1},
 	{name: "1 node, 60 kB", nodes: 1, bytes: 60000, target: 1},
 	{name: "1 node, 1 MB", nodes: 1, bytes: 1000000, target: 1},
-	{name: "1 node, one in flight", nodes: 1, bytes: 64, latency: true, target: 1},
+	{name: "1 node, latency", nodes: 1, bytes: 64, latency: true, target: 1},
 	{name: "3 nodes, 64 B", nodes: 3, bytes: 64, target: 1},
 	{name: "3 nodes, 64 B, one thread", nodes: 3, bytes: 64, plain: true, target: 2},
 	{name: "3 nodes, 1 kB", nodes: 3, bytes: 1000, target: 1},
@@ -47,9 +47,9 @@ var loads = []load{
 	{name: "3 nodes, all send 64 B", nodes: 3, bytes: 64, all: true, target: 1},
 	{name: "3 nodes, all send 8 kB", nodes: 3, bytes: 8000, all: true, target: 1.5},
 	{name: "3 nodes, all send 1 MB", nodes: 3, bytes: 1000000, all: true, target: 1.5},
-	{name: "3 nodes, one in flight", nodes: 3, bytes: 64, latency: true, target: 1},
-	{name: "3 nodes, one in flight beside 8 kB", nodes: 3, bytes: 64, latency: true, beside: 8000, target: 1},
-	{name: "3 nodes, one in flight beside 100 kB", nodes: 3, bytes: 64, latency: true, beside: 100000, target: 1},
+	{name: "3 nodes, latency", nodes: 3, bytes: 64, latency: true, target: 1},
+	{name: "3 nodes, latency under a flood of 8 kB", nodes: 3, bytes: 64, latency: true, beside: 8000, target: 1},
+	{name: "3 nodes, latency under a flood of 100 kB", nodes: 3, bytes: 64, latency: true, beside: 100000, target: 1},
 }
 
 // mixedLoads are measured with one node of ours among C nodes, which sends.
@@ -57,7 +57,7 @@ var mixedLoads = []load{
 	{name: "64 B", nodes: 3, bytes: 64, target: 1},
 	{name: "8 kB", nodes: 3, bytes: 8000, target: 1.5},
 	{name: "100 kB", nodes: 3, bytes: 100000, target: 1.5},
-	{name: "one in flight", nodes: 3, bytes: 64, latency: true, target: 1},
+	{name: "latency", nodes: 3, bytes: 64, latency: true, target: 1},
 }
 
 // network is what carries the ring; the zero value is udpu.
@@ -66,6 +66,10 @@ type network struct {
 	links     int
 	encrypted bool
 	mixed     bool // only node 1 is ours
+	gigabit   bool // limited to 1 Gbit/s
+	// defaultToken selects the daemon's default token timeout instead of the harness's.
+	defaultToken bool
+	totem        []netns.KV
 }
 
 // knetLoads are measured on each of knetNetworks. The targets are what the transport was made for.
@@ -77,9 +81,9 @@ var knetLoads = []load{
 	{name: "60 kB", nodes: 3, bytes: 60000, target: 2},
 	{name: "100 kB", nodes: 3, bytes: 100000, target: 3},
 	{name: "1 MB", nodes: 3, bytes: 1000000, target: 2},
-	{name: "one in flight", nodes: 3, bytes: 64, latency: true, target: 2},
-	{name: "one in flight beside 8 kB", nodes: 3, bytes: 64, latency: true, beside: 8000, target: 1},
-	{name: "one in flight beside 100 kB", nodes: 3, bytes: 64, latency: true, beside: 100000, target: 1},
+	{name: "latency", nodes: 3, bytes: 64, latency: true, target: 2},
+	{name: "latency under a flood of 8 kB", nodes: 3, bytes: 64, latency: true, beside: 8000, target: 1},
+	{name: "latency under a flood of 100 kB", nodes: 3, bytes: 64, latency: true, beside: 100000, target: 1},
 }
 
 var knetNetworks = []network{
@@ -87,53 +91,74 @@ var knetNetworks = []network{
 	{name: "knet, aes256/sha256, 2 links", links: 2, encrypted: true},
 }
 
-// TestBesideC measures all rows and prints the table.
+// gigabitLoads have no targets, because the link limits both daemons.
+var gigabitLoads = []load{
+	{name: "64 B", nodes: 3, bytes: 64},
+	{name: "8 kB", nodes: 3, bytes: 8000},
+	{name: "100 kB", nodes: 3, bytes: 100000},
+	{name: "latency", nodes: 3, bytes: 64, latency: true},
+	{name: "latency under a flood of 8 kB", nodes: 3, bytes: 64, latency: true, beside: 8000},
+}
+
+// comparison is one table of TestBesideC.
+type comparison struct {
+	table string
+	nodes int
+	net   network
+	loads []load
+}
+
+var comparisons = []comparison{
+	{"single", 1, network{}, loads},
+	{"udpu", 3, network{}, loads},
+	{"mixed", 3, network{name: "one among C", mixed: true}, mixedLoads},
+	{"knet", 3, knetNetworks[0], knetLoads},
+	{"knet-aes", 3, knetNetworks[1], knetLoads},
+	{"knet-aes-2links", 3, knetNetworks[2], knetLoads},
+	{"gigabit-knet-aes", 3, network{name: "1 Gbit/s, knet, aes256/sha256", links: 1, encrypted: true, gigabit: true}, gigabitLoads},
+	{"gigabit-udpu", 3, network{name: "1 Gbit/s, udpu", gigabit: true}, gigabitLoads},
+}
+
+// selected returns the loads that match the row filter, with their full names and targets.
+func (c comparison) selected(s settings) (rows []load) {
+	for _, l := range c.loads {
+		if c.net.name != "" {
+			l.name = c.net.name + ", " + l.name
+		}
+		if c.net.encrypted && !c.net.gigabit && !l.latency {
+			l.target = max(l.target, 4)
+		}
+		if l.nodes == c.nodes && s.rows.MatchString(l.name) {
+			rows = append(rows, l)
+		}
+	}
+	return rows
+}
+
+// TestBesideC measures CPG throughput, latency and the daemon's memory, and prints one table per network.
 func TestBesideC(t *testing.T) {
-	s := readSettings(t)
+	s := messagingSettings(t)
 	netns.Need(t, "corosync-quorumtool")
 	prog := loadProgram(t)
-	var tab table
-	compare := func(name string, nodes int, net network, loads []load) {
-		var rows []load
-		for _, l := range loads {
-			if net.name != "" {
-				l.name = net.name + ", " + l.name
-			}
-			if net.encrypted && !l.latency {
-				l.target = max(l.target, 4)
-			}
-			if l.nodes == nodes && s.rows.MatchString(l.name) {
-				rows = append(rows, l)
-			}
-		}
+	for _, c := range comparisons {
+		rows := c.selected(s)
 		if len(rows) == 0 {
-			return
+			continue
 		}
-		t.Run(name, func(t *testing.T) {
-			p := newPair(t, s, nodes, net)
-			tab.memory(t, name+", memory at start", p)
+		t.Run(c.table, func(t *testing.T) {
+			tab := table{peer: upstreamVersions(), prefix: c.net.name + ", "}
+			p := newPair(t, s, c.nodes, c.net)
+			tab.memory(t, "resident memory at start", "VmRSS", p)
 			for i, c := range p {
 				t.Logf("%-2s scheduling: %s", names[i], policies(c.Node(1).Proc().PID()))
 			}
 			for _, l := range rows {
 				measure(t, &tab, s, p, prog, l)
 			}
-			tab.memory(t, name+", memory after load", p)
+			tab.memory(t, "resident memory after load", "VmRSS", p)
+			tab.memory(t, "resident memory, peak", "VmHWM", p)
+			tab.report(t, s)
 		})
-	}
-	compare("1 node", 1, network{}, loads)
-	compare("3 nodes", 3, network{}, loads)
-	compare("one among C", 3, network{name: "one among C", mixed: true}, mixedLoads)
-	for _, net := range knetNetworks {
-		compare(net.name, 3, net, knetLoads)
-	}
-	t.Log("\n" + tab.String())
-	for _, r := range tab.missed() {
-		if s.strict {
-			t.Errorf("%s: ratio %.2f, wanted %.2f", r.name, r.ratio, r.target)
-		} else {
-			t.Logf("%s: ratio %.2f, wanted %.2f", r.name, r.ratio, r.target)
-		}
 	}
 }
 

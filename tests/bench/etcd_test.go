@@ -20,7 +20,7 @@ func TestEtcd(t *testing.T) {
 	load := netns.BuildGo(t, svcloadPackage)
 	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService, kvService)
 	etcd := startEtcd(t)
-	tab := table{heads: [2]string{"etcd", "ours"}}
+	tab := table{heads: [2]string{"etcd", "corosync-go"}, peer: "etcd " + version("etcd", "--version") + ". " + diskDescription()}
 	for _, row := range []struct {
 		clients int
 		target  float64

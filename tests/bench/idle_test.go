@@ -18,25 +18,32 @@ import (
 
 // TestIdle counts how often the threads of a daemon without clients are woken, and what they use of a processor.
 func TestIdle(t *testing.T) {
-	s := readSettings(t)
+	s := messagingSettings(t)
 	netns.Need(t, "corosync-quorumtool")
+	tab := table{peer: upstreamVersions()}
 	for _, net := range []network{{}, knetNetworks[1]} {
-		t.Run(cmp.Or(net.name, "udpu"), func(t *testing.T) {
+		name := cmp.Or(net.name, "udpu")
+		if !s.rows.MatchString(name) {
+			continue
+		}
+		tab.subtest(t, name, func(t *testing.T) {
 			p := newPair(t, s, 3, net)
 			time.Sleep(2 * time.Second) // what a start leaves behind: collections, threads that find nothing to do
-			var wakes [2]float64
+			var wakes, load [2][]float64
 			for i, c := range p {
 				pid := c.Node(2).Proc().PID()
 				w, cpu := usage(t, pid)
 				time.Sleep(5 * s.length)
 				w2, cpu2 := usage(t, pid)
 				seconds := (5 * s.length).Seconds()
-				wakes[i] = float64(w2-w) / seconds
-				t.Logf("%-2s wakes %.1f times a second, uses %.2f %% of a processor", names[i], wakes[i],
-					(cpu2-cpu).Seconds()/seconds*100)
+				wakes[i], load[i] = []float64{float64(w2-w) / seconds}, []float64{(cpu2 - cpu).Seconds() / seconds * 100}
 			}
+			tab.add(name+", wake-ups per second", "", wakes[0], wakes[1], ratios(wakes[0], wakes[1]), 0)
+			tab.add(name+", CPU", "%", load[0], load[1], ratios(load[0], load[1]), 0)
+			tab.memory(t, name+", resident memory", "VmRSS", p)
 		})
 	}
+	tab.report(t, s)
 }
 
 // usage returns how often the threads of a process have waited, and their time on a processor.

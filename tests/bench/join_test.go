@@ -23,7 +23,7 @@ const (
 // TestJoin starts a third node beside two that hold 100 MB of checkpoints, and measures what their clients notice.
 func TestJoin(t *testing.T) {
 	s := readSettings(t)
-	tab := table{heads: [2]string{"limit", "measured"}}
+	tab := table{heads: [2]string{"limit", "measured"}, peer: diskDescription()}
 	for _, mode := range []string{"memory", "durable"} {
 		for _, sections := range []struct {
 			name           string
@@ -33,7 +33,7 @@ func TestJoin(t *testing.T) {
 			if !s.rows.MatchString(name) {
 				continue
 			}
-			t.Run(name, func(t *testing.T) {
+			tab.subtest(t, name, func(t *testing.T) {
 				r := measureJoin(t, mode == "durable", sections.bytes, sections.clients)
 				tab.limit(name+", write stall", "ms", writeStallMS, r["write"])
 				tab.limit(name+", cpg stall", "ms", cpgStallMS, r["cpg"])

@@ -23,6 +23,9 @@ const (
 	firstCallLimit = 5000
 )
 
+// controlRow compares Debian's libraries with themselves, which shows the noise. It is only logged.
+const controlRow = "  Debian's with itself"
+
 // libraryRow is one kind of measurement of the libraries.
 type libraryRow struct {
 	name, unit string
@@ -46,13 +49,13 @@ func flood(bytes int) libraryRow {
 }
 
 func inFlight(key string) libraryRow {
-	return libraryRow{name: "cpg, one in flight, " + key, unit: "us", key: key, scale: 1, less: true, target: 1,
+	return libraryRow{name: "cpg, latency, " + key, unit: "us", key: key, scale: 1, less: true, target: 1,
 		argv: func(s settings) []string { return []string{"cpgload", "latency", "64", seconds(s)} }}
 }
 
-func occupied(key, unit string, scale float64) libraryRow {
-	return libraryRow{name: "idle client, " + key, unit: unit, key: key, scale: scale, less: true, reps: 3,
-		argv: func(settings) []string { return []string{"libload", "idle"} }}
+func occupied(name, mode, key, unit string, scale float64) libraryRow {
+	return libraryRow{name: "idle client, " + name, unit: unit, key: key, scale: scale, less: true, reps: 3,
+		argv: func(settings) []string { return []string{"libload", mode} }}
 }
 
 var libraryRows = []libraryRow{
@@ -62,12 +65,16 @@ var libraryRows = []libraryRow{
 		argv: func(s settings) []string { return []string{"libload", "get", seconds(s)} }},
 	{name: firstCall, unit: "us", key: "first", scale: 1, less: true, reps: firstCalls,
 		argv: func(settings) []string { return []string{"libload", "first"} }},
-	occupied("rss", "MiB", 1.0/1024), occupied("anon", "MiB", 1.0/1024), occupied("threads", "", 1),
+	occupied("resident memory", "idle", "rss", "MiB", 1.0/1024),
+	occupied("anonymous memory", "idle", "anon", "MiB", 1.0/1024),
+	occupied("threads", "idle", "threads", "", 1),
+	occupied("resident memory after mlockall", "locked", "rss", "MiB", 1.0/1024),
+	occupied("VmLck after mlockall", "locked", "locked", "MiB", 1.0/1024),
 }
 
 // TestLibraries measures one and the same program with Debian's libraries and with ours, in turn, on a daemon of each kind.
 func TestLibraries(t *testing.T) {
-	s := readSettings(t)
+	s := messagingSettings(t)
 	dir := netns.BuildLibraries(t)
 	progs := map[string]string{"cpgload": loadProgram(t)}
 	src, err := filepath.Abs("testdata/libload.c")
@@ -78,19 +85,26 @@ func TestLibraries(t *testing.T) {
 	for _, d := range []struct {
 		name   string
 		daemon func() netns.Daemon
-	}{{"Go daemon", func() netns.Daemon { return netns.GoDaemon(t) }}, {"C daemon", netns.CDaemon}} {
+	}{{"Go", func() netns.Daemon { return netns.GoDaemon(t) }}, {"C", netns.CDaemon}} {
 		t.Run(d.name, func(t *testing.T) {
-			if d.name == "C daemon" {
+			if d.name == "C" {
 				netns.Need(t, "corosync-quorumtool")
 			}
 			c := netns.New(t, netns.Options{Nodes: 1, Daemon: d.daemon(), System: []netns.KV{{Key: "sched_rr", Value: s.sched}}})
 			c.Start()
 			c.WaitRing(formTimeout)
 			c.WaitQuorate(formTimeout, true)
-			tab := table{heads: [2]string{"Debian", "ours"}}
+			tab := table{heads: [2]string{"upstream", "corosync-go"}, peer: upstreamVersions()}
+			runs := map[string][3][]result{}
 			for _, r := range libraryRows {
-				if s.rows.MatchString(r.name) {
-					compare(t, &tab, c, r, s, progs, dir)
+				if r.argv(s)[1] == "locked" && !canLockMemory(c.Node(1), progs["libload"]) {
+					t.Logf("skipping %q: mlockall needs CAP_IPC_LOCK", r.name)
+				} else if s.rows.MatchString(r.name) {
+					key := fmt.Sprint(r.argv(s))
+					if _, done := runs[key]; !done {
+						runs[key] = alternate(t, c, r, s, progs, dir)
+					}
+					tab.compareLibraries(t, r, runs[key])
 				}
 			}
 			for _, r := range tab.rows {
@@ -98,23 +112,22 @@ func TestLibraries(t *testing.T) {
 					t.Errorf("%s: %.0f us", r.name, r.g)
 				}
 			}
-			t.Log("\n" + tab.String())
-			for _, r := range tab.missed() {
-				if s.strict {
-					t.Errorf("%s: ratio %.2f, wanted %.2f", r.name, r.ratio, r.target)
-				}
-			}
+			tab.report(t, s)
 		})
 	}
 }
 
-// compare runs the row with Debian's libraries, ours, and Debian's again, over and over: ours are compared with the geometric mean
-// of their neighbours, and these with each other, which is what the machine makes of no difference at all.
-func compare(t *testing.T, tab *table, c *netns.Cluster, r libraryRow, s settings, progs map[string]string, dir string) {
+// canLockMemory reports whether a client on the node may lock its memory without a limit.
+func canLockMemory(n *netns.Node, libload string) bool {
+	_, err := n.Try("prlimit", "--memlock=0", libload, "locked")
+	return err == nil
+}
+
+// alternate runs the row's program with Debian's libraries, ours, and Debian's again, repeatedly.
+func alternate(t *testing.T, c *netns.Cluster, r libraryRow, s settings, progs map[string]string, dir string) (runs [3][]result) {
 	t.Helper()
 	argv := r.argv(s)
 	argv[0] = progs[argv[0]]
-	var v [3][]float64 // Debian's, ours, Debian's
 	reps := s.reps
 	if r.reps > 0 {
 		reps = r.reps
@@ -142,9 +155,21 @@ func compare(t *testing.T, tab *table, c *netns.Cluster, r libraryRow, s setting
 				}
 				got[r.key] = got["own"] / got["seconds"]
 			}
+			runs[i] = append(runs[i], got)
+		}
+	}
+	return runs
+}
+
+// compareLibraries compares each run of our libraries with the geometric mean of its neighbours, and these with each other.
+func (tab *table) compareLibraries(t *testing.T, r libraryRow, runs [3][]result) {
+	var v [3][]float64
+	for i := range runs {
+		for _, got := range runs[i] {
 			v[i] = append(v[i], got[r.key]*r.scale)
 		}
 	}
+	reps := len(v[1])
 	debian := make([]float64, reps)
 	for i := range debian {
 		debian[i] = math.Sqrt(v[0][i] * v[2][i])
@@ -154,7 +179,7 @@ func compare(t *testing.T, tab *table, c *netns.Cluster, r libraryRow, s setting
 		q, control = ratios(debian, v[1]), ratios(v[0], v[2])
 	}
 	tab.add(r.name, r.unit, debian, v[1], q, r.target)
-	tab.add("  Debian's with itself", r.unit, v[0], v[2], control, 0)
+	tab.add(controlRow, r.unit, v[0], v[2], control, 0)
 	if r.key == "first" {
 		t.Logf("first call, %d fresh processes: Debian's %v us, ours %v us", reps, v[0], v[1])
 	}

@@ -28,6 +28,7 @@ type settings struct {
 	realtime bool // of the client
 	strict   bool
 	programs string
+	page     string // receives the tables; empty for none
 }
 
 func readSettings(t testing.TB) settings {
@@ -60,6 +61,17 @@ func readSettings(t testing.TB) settings {
 	}
 	s.realtime = os.Getenv("COROSYNC_BENCH_CLIENT") == "rr"
 	s.strict = os.Getenv("COROSYNC_BENCH_STRICT") != ""
+	s.page = os.Getenv("COROSYNC_BENCH_PAGE")
+	return s
+}
+
+// messagingSettings is readSettings with a shorter default length, for the tests that have many rows and use no disk.
+func messagingSettings(t testing.TB) settings {
+	t.Helper()
+	s := readSettings(t)
+	if os.Getenv("COROSYNC_BENCH_SECONDS") == "" {
+		s.length = time.Second
+	}
 	return s
 }
 
@@ -68,22 +80,32 @@ type pair [2]*netns.Cluster
 
 var names = [2]string{"C", "Go"}
 
+func (net network) options(s settings, nodes int, d netns.Daemon) netns.Options {
+	opt := netns.Options{Nodes: nodes, Daemon: d, System: []netns.KV{{Key: "sched_rr", Value: s.sched}}, Totem: net.totem}
+	if net.links > 0 {
+		opt.Transport, opt.Links = netns.Knet, net.links
+	}
+	if net.mixed {
+		opt.Daemon, opt.Daemons = netns.CDaemon(), []netns.Daemon{d}
+	}
+	if net.encrypted {
+		opt.Totem = append([]netns.KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"},
+			{Key: "key", Value: strings.Repeat("0123456789abcdef", 16)}}, net.totem...)
+	}
+	if net.defaultToken {
+		opt.TokenMS = -1
+	}
+	return opt
+}
+
 func newPair(t testing.TB, s settings, nodes int, net network) pair {
 	t.Helper()
 	var p pair
 	for i, d := range []netns.Daemon{netns.CDaemon(), netns.GoDaemon(t)} {
-		opt := netns.Options{Nodes: nodes, Daemon: d, System: []netns.KV{{Key: "sched_rr", Value: s.sched}}}
-		if net.links > 0 {
-			opt.Transport, opt.Links = netns.Knet, net.links
+		p[i] = netns.New(t, net.options(s, nodes, d))
+		if net.gigabit {
+			limitToGigabit(t, p[i])
 		}
-		if net.mixed {
-			opt.Daemon, opt.Daemons = netns.CDaemon(), []netns.Daemon{d}
-		}
-		if net.encrypted {
-			opt.Totem = []netns.KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"},
-				{Key: "key", Value: strings.Repeat("0123456789abcdef", 16)}}
-		}
-		p[i] = netns.New(t, opt)
 		p[i].Start()
 	}
 	for _, c := range p {

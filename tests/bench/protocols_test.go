@@ -4,7 +4,6 @@ package bench
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,18 +13,18 @@ import (
 // TestProtocols measures our client library over both protocols on one node of our daemon, in turn, and prints medians. The
 // faster one is to be the default.
 func TestProtocols(t *testing.T) {
-	s := readSettings(t)
+	s := messagingSettings(t)
 	libs, prog := netns.BuildLibraries(t), loadProgram(t)
 	c := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t), System: []netns.KV{{Key: "sched_rr", Value: s.sched}}})
 	c.UpAndFormed(20 * time.Second)
 	protocols := []string{"qb", "coroipc"}
-	lines := []string{fmt.Sprintf("%-24s %14s %14s", "", protocols[0], protocols[1])}
+	tab := table{heads: [2]string{"coroipc", "libqb"}}
 	for _, row := range []struct {
 		name, mode string
 		bytes      int
 	}{
 		{"64 B", "flood", 64}, {"8 kB", "flood", 8000}, {"1 MB", "flood", 1000000},
-		{"one in flight", "latency", 64}, {"request and reply", "request", 0},
+		{"latency", "latency", 64}, {"request and reply", "request", 0},
 	} {
 		if !s.rows.MatchString(row.name) {
 			continue
@@ -51,13 +50,15 @@ func TestProtocols(t *testing.T) {
 				results[i] = append(results[i], r)
 			}
 		}
+		// The reference is coroipc, so a ratio above 1 favours the default.
+		l := load{name: row.name, bytes: row.bytes}
 		if row.mode == "flood" {
-			lines = append(lines, fmt.Sprintf("%-24s %10.0f m/s %10.0f m/s", row.name, median(rates(results[0])), median(rates(results[1]))))
+			tab.throughput(l, rates(results[1]), rates(results[0]))
 			continue
 		}
 		for _, q := range []string{"p50", "p99"} {
-			lines = append(lines, fmt.Sprintf("%-24s %11.1f us %11.1f us", row.name+", "+q, median(values(results[0], q)), median(values(results[1], q))))
+			tab.latency(l, q, values(results[1], q), values(results[0], q))
 		}
 	}
-	t.Log("\n" + strings.Join(lines, "\n"))
+	tab.report(t, s)
 }

@@ -130,9 +130,10 @@ func (tab *table) compareRates(t *testing.T, s settings, name string, clients in
 	tab.add(name, "op/s", theirs, ours, ratios(ours, theirs), target)
 }
 
-// report prints the table. A missed target fails the test only in strict mode.
+// report prints and publishes the table. A missed target fails the test only in strict mode.
 func (tab *table) report(t *testing.T, s settings) {
 	t.Log("\n" + tab.String())
+	tab.publish(t, s)
 	for _, r := range tab.missed() {
 		if s.strict {
 			t.Errorf("%s: ratio %.2f, want %.2f", r.name, r.ratio, r.target)
@@ -147,7 +148,7 @@ func TestReleasedServices(t *testing.T) {
 	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
 	before := startServiceCluster(t, released, false, checkpointService, "openais_lck")
 	after := startServiceCluster(t, netns.BuildGo, false, checkpointService, "openais_lck")
-	tab := table{heads: [2]string{release.Latest, "this tree"}}
+	tab := table{heads: [2]string{release.Latest, "current"}}
 	for _, mode := range []string{"ckpt", "lock"} {
 		for _, clients := range []int{1, 64} {
 			if name := fmt.Sprintf("%s in memory, clients: %d", mode, clients); s.rows.MatchString(name) {

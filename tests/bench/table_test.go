@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
@@ -90,6 +91,20 @@ type table struct {
 	rows []row
 	// heads name the two that are compared; C and Go if empty.
 	heads [2]string
+	// solo means that nothing is compared. A row's lo and hi are then values, not ratios.
+	solo bool
+	// peer describes the reference, with its version.
+	peer string
+	// prefix is removed from row names on the page.
+	prefix string
+	// incomplete means that a measurement has not run.
+	incomplete bool
+}
+
+func (t *table) columns() [2]string { return cmp.Or(t.heads, names) }
+
+func (t *table) addSolo(name, unit string, values []float64) {
+	t.rows = append(t.rows, row{name: name, unit: unit, g: median(values), lo: slices.Min(values), hi: slices.Max(values)})
 }
 
 func (t *table) add(name, unit string, c, g, quotients []float64, target float64) {
@@ -114,20 +129,18 @@ func (t *table) latency(l load, quantile string, c, g []float64) {
 	t.add(l.name+", "+quantile, "us", c, g, ratios(c, g), l.target)
 }
 
-// memory adds what node 1's daemon occupies now, and at most until now.
-func (t *table) memory(tb testing.TB, name string, p pair) {
+// memory adds a value from the status file of node 1's daemon.
+func (t *table) memory(tb testing.TB, name, key string, p pair) {
 	tb.Helper()
-	for _, key := range []string{"VmRSS", "VmHWM"} {
-		var v [2][]float64
-		for i, c := range p {
-			kb, err := statusKB(c.Node(1).Proc().PID(), key)
-			if err != nil {
-				tb.Fatal(err)
-			}
-			v[i] = []float64{kb / 1024}
+	var v [2][]float64
+	for i, c := range p {
+		kb, err := statusKB(c.Node(1).Proc().PID(), key)
+		if err != nil {
+			tb.Fatal(err)
 		}
-		t.add(name+", "+key, "MiB", v[0], v[1], ratios(v[0], v[1]), 0)
+		v[i] = []float64{kb / 1024}
 	}
+	t.add(name, "MiB", v[0], v[1], ratios(v[0], v[1]), 0)
 }
 
 func statusKB(pid int, key string) (float64, error) {
@@ -163,11 +176,11 @@ func policies(pid int) string {
 
 func (t *table) String() string {
 	var b strings.Builder
-	heads := t.heads
-	if heads == [2]string{} {
-		heads = names
+	if t.solo {
+		return t.markdown()
 	}
-	fmt.Fprintf(&b, "%-36s %10s %10s  %-5s %6s  %-13s %s\n", "", heads[0], heads[1], "", "ratio", "least..most", "target")
+	heads := t.columns()
+	fmt.Fprintf(&b, "%-64s %10s %10s  %-5s %6s  %-13s %s\n", "", heads[0], heads[1], "", "ratio", "least..most", "target")
 	for _, r := range t.rows {
 		target := ""
 		if r.target > 0 {
@@ -176,7 +189,7 @@ func (t *table) String() string {
 				target += " missed"
 			}
 		}
-		fmt.Fprintf(&b, "%-36s %10s %10s  %-5s %6.2f  %-13s %s\n", r.name, number(r.c), number(r.g), r.unit, r.ratio,
+		fmt.Fprintf(&b, "%-64s %10s %10s  %-5s %6.2f  %-13s %s\n", r.name, number(r.c), number(r.g), r.unit, r.ratio,
 			fmt.Sprintf("%.2f..%.2f", r.lo, r.hi), target)
 	}
 	return b.String()
@@ -185,6 +198,9 @@ func (t *table) String() string {
 func number(f float64) string {
 	if f >= 1000 {
 		return fmt.Sprintf("%.0f", f)
+	}
+	if f < 10 {
+		return fmt.Sprintf("%.2f", f)
 	}
 	return fmt.Sprintf("%.1f", f)
 }

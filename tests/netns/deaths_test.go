@@ -151,7 +151,7 @@ func TestLargeRing(t *testing.T) {
 		ready := func(nodes []*Node, begin time.Time) time.Duration {
 			var last time.Time
 			c.Eventually(5*ring.within, func() (err error) {
-				last, err = lastSynced(nodes)
+				last, err = LastSynced(nodes)
 				return err
 			})
 			return last.Sub(begin).Round(10 * time.Millisecond)
@@ -173,26 +173,4 @@ func TestLargeRing(t *testing.T) {
 			}
 		}
 	}
-}
-
-// lastSynced is when the last of some nodes was ready in a ring of just these.
-func lastSynced(nodes []*Node) (last time.Time, err error) {
-	const ready = "Completed service synchronization"
-	for _, n := range nodes {
-		log := n.ReadLog()
-		ring := log[max(strings.LastIndex(log, "Members["), 0):]
-		end := strings.LastIndex(ring, ready)
-		if !strings.HasPrefix(ring, fmt.Sprintf("Members[%d]:", len(nodes))) || end < 0 {
-			return last, fmt.Errorf("%s is not in a ring of %d", n.Name, len(nodes))
-		}
-		line := ring[strings.LastIndexByte(ring[:end], '\n')+1:]
-		at, err := time.ParseInLocation(time.StampMilli, line[:len(time.StampMilli)], time.Local)
-		if err != nil {
-			return last, fmt.Errorf("%s: %w", n.Name, err)
-		}
-		if at = at.AddDate(time.Now().Year(), 0, 0); at.After(last) {
-			last = at
-		}
-	}
-	return last, nil
 }

@@ -4,6 +4,7 @@
  *   libload get SECONDS     requests for a key, one after the other
  *   libload first           the first call of the process
  *   libload idle            a client of everything that has nothing to do: what it occupies, read by itself
+ *   libload locked          the same after mlockall
  *
  * Prints "name=value" lines; times in microseconds.
  */
@@ -11,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -118,6 +120,8 @@ static void idle(void)
 			printf("rss=%lu\n", v);
 		else if (sscanf(line, "RssAnon: %lu", &v) == 1)
 			printf("anon=%lu\n", v);
+		else if (sscanf(line, "VmLck: %lu", &v) == 1)
+			printf("locked=%lu\n", v);
 		else if (sscanf(line, "Threads: %lu", &v) == 1)
 			printf("threads=%lu\n", v);
 	}
@@ -132,8 +136,14 @@ int main(int argc, char **argv)
 		first();
 	else if (argc == 2 && strcmp(argv[1], "idle") == 0)
 		idle();
-	else {
-		fprintf(stderr, "usage: libload get SECONDS | first | idle\n");
+	else if (argc == 2 && strcmp(argv[1], "locked") == 0) {
+		if (mlockall(MCL_CURRENT | MCL_FUTURE) != 0) {
+			perror("libload: mlockall");
+			return 1;
+		}
+		idle();
+	} else {
+		fprintf(stderr, "usage: libload get SECONDS | first | idle | locked\n");
 		return 2;
 	}
 	return 0;
