@@ -35,6 +35,7 @@ var kinds = map[string]struct{ packages, commands string }{
 	"clients":     {packages: "sbd dlm-controld"},
 	"upgrade":     {commands: fetchUpgrade},
 	"autopkgtest": {"autopkgtest dpkg-dev", fetchTests},
+	"manual":      {"openssh-client openssh-server", prepareManual},
 }
 
 var making sync.Mutex

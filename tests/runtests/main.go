@@ -27,7 +27,7 @@ import (
 )
 
 // alone are packages that want the machine for themselves, or nearly: two of them at a time. Their clusters mostly wait.
-var alone = []string{"/daemon/cmd/corosync-vqsim", "/tests/netns", "/tests/replication", "/tests/capi", "/tests/interop", "/tests/sim", "/tests/bench", "/tests/packages", "/tests/corosync-lab", "/tests/contracts"}
+var alone = []string{"/daemon/cmd/corosync-vqsim", "/tests/netns", "/tests/replication", "/tests/capi", "/tests/interop", "/tests/sim", "/tests/bench", "/tests/packages", "/tests/corosync-lab", "/tests/contracts", "/tests/docs"}
 
 // event is a line of go test -json.
 type event struct {

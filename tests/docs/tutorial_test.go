@@ -1,0 +1,81 @@
+//go:build linux
+
+package docs
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/vishvananda/netlink"
+
+	"github.com/corosync-go/corosync/tests/internal/manual"
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// exampleNodes returns a shell for node1 to node4, which have the manual's addresses on two networks. Each is in the state
+// that the Debian package leaves: it runs a one-node cluster with a key of its own.
+func exampleNodes(t *testing.T) manual.Shell {
+	t.Helper()
+	cluster := netns.New(t, netns.Options{Nodes: 4, Links: 2, Transport: netns.Knet, Daemon: netns.GoDaemon(t)})
+	bin, etc := t.TempDir(), t.TempDir()
+	const tool = "libcorosync-go/cmd/corosync-"
+	installPrograms(t, bin, "daemon/cmd/corosync", tool+"cfgtool", tool+"keygen", tool+"quorumtool", tool+"status")
+	packaging, err := filepath.Abs(root + "/packaging")
+	must(t, err)
+	env := []string{"PATH=" + bin + ":/usr/bin:/bin", "NODES=" + etc, "UNITS=" + packaging + "/systemd", "PACKAGING=" + packaging}
+
+	nodes := map[string]*netns.Node{}
+	run := func(name, script string) (string, error) {
+		if nodes[name] == nil {
+			return "", fmt.Errorf("no node is called %q", name)
+		}
+		return runShell(nodes[name], env, script)
+	}
+	for _, node := range cluster.Nodes {
+		name := fmt.Sprint("node", node.ID)
+		nodes[name] = node
+		must(t, os.Symlink(filepath.Join(node.Dir(), "etc"), filepath.Join(etc, name)))
+		for link, network := range []string{"192.0.2", "198.51.100"} {
+			address, err := netlink.ParseAddr(fmt.Sprintf("%s.%d/24", network, 10+node.ID))
+			must(t, err)
+			must(t, node.Netlink().AddrAdd(node.Link(fmt.Sprint("eth", link)), address))
+		}
+		node.Exec("hostname", name)
+		output(t, run, name, `cp "$PACKAGING/etc/corosync.conf" /etc/corosync && corosync-keygen && systemctl start corosync`)
+	}
+	return run
+}
+
+func output(t *testing.T, run manual.Shell, node, script string) string {
+	t.Helper()
+	out, err := run(node, script)
+	if err != nil {
+		t.Fatalf("%s: %s: %v\n%s", node, script, err, out)
+	}
+	return out
+}
+
+// TestTutorial follows getting-started.md, and the pages that continue it.
+func TestTutorial(t *testing.T) {
+	run := exampleNodes(t)
+	manual.Read(t, root+"/docs/getting-started.md").Follow(t, run)
+	if out := output(t, run, "node1", "corosync-status --check || true"); !strings.Contains(out, "ring1_addr") {
+		t.Errorf("the page announces a warning about the single link, but the health checks are:\n%s", out)
+	}
+
+	const printRing, printKey = "corosync-quorumtool -s | grep 'Ring ID'", "sha256sum /etc/corosync/authkey"
+	ring, key := output(t, run, "node1", printRing), output(t, run, "node3", printKey)
+	manual.Read(t, root+"/docs/security.md").Follow(t, run)
+	if now := output(t, run, "node1", printRing); now != ring {
+		t.Errorf("the key rotation changed the membership: %s, was %s", now, ring)
+	}
+	if output(t, run, "node3", printKey) == key {
+		t.Error("the key rotation left node3 with the old key")
+	}
+
+	// node4 gets only the new key, so it can join only if the others use it.
+	manual.Read(t, root+"/docs/nodes.md").Follow(t, run)
+}

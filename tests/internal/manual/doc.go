@@ -1,0 +1,8 @@
+// Package manual parses the project's Markdown pages, and follows their instructions on a cluster that a test provides.
+//
+// Instructions are fenced code blocks:
+//
+//	sh    commands; a first line such as "# On node1, node2" names the nodes that run them
+//	text  lines that the preceding commands must print; those commands are repeated until they do
+//	diff  an edit of corosync.conf on node1
+package manual

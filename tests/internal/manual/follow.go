@@ -1,0 +1,120 @@
+package manual
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	confPath = "/etc/corosync/corosync.conf"
+	// outputTimeout covers Pacemaker's first election on a busy machine.
+	outputTimeout = 2 * time.Minute
+)
+
+// Shell runs a bash script as root on the named node, and returns its combined output.
+type Shell func(node, script string) (string, error)
+
+// Follow carries out the instructions under the given headings, in the order of the page. Without headings it follows the
+// whole page. Each heading must have commands, and each sh block must name its nodes.
+func (p *Page) Follow(t testing.TB, run Shell, sections ...string) {
+	t.Helper()
+	followed := map[string]bool{}
+	for i, block := range p.Blocks {
+		if len(sections) > 0 && !slices.Contains(sections, block.Section) {
+			continue
+		}
+		var err error
+		switch block.Language {
+		case "sh":
+			t.Logf("%s, %s:\n%s", p.Path, block.Section, block.Text)
+			err = runBlock(run, block.Text, p.expectedOutput(i))
+			followed[block.Section] = true
+		case "diff":
+			err = editConf(run, block.Text)
+		}
+		if err != nil {
+			t.Fatalf("%s, %s: %v", p.Path, block.Section, err)
+		}
+	}
+	if len(followed) == 0 || len(followed) < len(sections) {
+		t.Fatalf("%s: want commands under %q, found them under %v", p.Path, sections, followed)
+	}
+}
+
+func (p *Page) expectedOutput(block int) string {
+	if next := block + 1; next < len(p.Blocks) && p.Blocks[next].Language == "text" {
+		return p.Blocks[next].Text
+	}
+	return ""
+}
+
+func runBlock(run Shell, script, want string) error {
+	first, _, _ := strings.Cut(script, "\n")
+	nodes, ok := strings.CutPrefix(first, "# On ")
+	if !ok {
+		return fmt.Errorf("the first line names no nodes: %q", first)
+	}
+	for node := range strings.SplitSeq(nodes, ", ") {
+		for deadline := time.Now().Add(outputTimeout); ; time.Sleep(200 * time.Millisecond) {
+			out, err := run(node, "set -e -o pipefail\n"+script)
+			if err == nil {
+				err = hasLines(out, want)
+			}
+			if err == nil {
+				break
+			}
+			if want == "" || time.Now().After(deadline) {
+				return fmt.Errorf("%s: %w\n%s", node, err, out)
+			}
+		}
+	}
+	return nil
+}
+
+// hasLines checks that the lines of want occur in out, in that order and regardless of spacing.
+func hasLines(out, want string) error {
+	rest := strings.Split(out, "\n")
+	for line := range strings.Lines(want) {
+		at := slices.IndexFunc(rest, func(s string) bool { return slices.Equal(strings.Fields(s), strings.Fields(line)) })
+		if at < 0 {
+			return fmt.Errorf("the output lacks %q", line)
+		}
+		rest = rest[at+1:]
+	}
+	return nil
+}
+
+func editConf(run Shell, diff string) error {
+	conf, err := run("node1", "cat "+confPath)
+	if err != nil {
+		return fmt.Errorf("read %s: %w\n%s", confPath, err, conf)
+	}
+	if conf, err = applyDiff(conf, diff); err != nil {
+		return err
+	}
+	quoted := "'" + strings.ReplaceAll(conf, "'", `'\''`) + "'"
+	if out, err := run("node1", "printf %s "+quoted+" >"+confPath); err != nil {
+		return fmt.Errorf("write %s: %w\n%s", confPath, err, out)
+	}
+	return nil
+}
+
+// applyDiff applies one hunk of a unified diff, given without its header.
+func applyDiff(file, hunk string) (string, error) {
+	var before, after string
+	for line := range strings.Lines(hunk) {
+		if line[0] != '+' {
+			before += line[1:]
+		}
+		if line[0] != '-' {
+			after += line[1:]
+		}
+	}
+	if n := strings.Count(file, before); n != 1 {
+		return "", fmt.Errorf("the edit matches %d times:\n%s\nin:\n%s", n, hunk, file)
+	}
+	return strings.Replace(file, before, after, 1), nil
+}

@@ -1,0 +1,71 @@
+package packages
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/manual"
+)
+
+// prepareManual leaves a system without cluster software, but with the package files that the manual installs.
+const prepareManual = `apt-get -qq purge -y --autoremove corosync pacemaker pacemaker-cli-utils resource-agents
+apt-get -qq install -y --download-only --no-install-recommends pacemaker crmsh resource-agents
+ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519
+cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
+echo 'StrictHostKeyChecking accept-new' >/root/.ssh/config`
+
+// offlineApt answers apt's prompts, and limits an update to the manual's repository, because the systems have no network.
+const offlineApt = `apt-get() {
+	[ "$1" != update ] || set -- update -o Dir::Etc::sourcelist=sources.list.d/corosync.list -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0
+	DEBIAN_FRONTEND=noninteractive command apt-get -y "$@"
+}
+`
+
+// TestManual follows the manual on fresh systems: installation, a first cluster, a Pacemaker resource, a new key, and a
+// fourth node that joins and leaves. SBD and GFS2 need a kernel of their own; see tests/vm.
+func TestManual(t *testing.T) {
+	long(t)
+	base(t, "bookworm manual")
+	repo, err := repository()
+	if err != nil {
+		t.Fatalf("%v: %s", err, repo)
+	}
+	net := newNetwork(t)
+	nodes := map[string]*system{}
+	for id := 1; id <= 4; id++ {
+		s := start(t, "bookworm manual", fmt.Sprint("node", id), net)
+		s.put("/srv/upload", repo)
+		s.run(fmt.Sprintf(`set -e; mkdir /srv/corosync; mv /srv/upload/* /srv/corosync/apt
+ip addr add 192.0.2.1%d/24 dev eth0
+for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
+		nodes[s.name] = s
+	}
+	run := func(node, script string) (string, error) { return nodes[node].try(offlineApt + script) }
+	page := func(name string) *manual.Page { return manual.Read(t, "../../docs/"+name) }
+
+	page("install.md").Follow(t, run, "Debian")
+	page("getting-started.md").Follow(t, run)
+	page("pacemaker.md").Follow(t, run, "Installing Pacemaker", "A first resource")
+
+	const printStack = "pidof pacemaker-controld; corosync-quorumtool -s | grep 'Ring ID'"
+	before := nodes["node1"].run(printStack)
+	page("security.md").Follow(t, run)
+	if after := nodes["node1"].run(printStack); after != before {
+		t.Errorf("the key rotation disturbed the cluster:\n%s\nbefore:\n%s", after, before)
+	}
+
+	page("install.md").Follow(t, func(node, script string) (string, error) {
+		if node != "node1" {
+			return "", nil
+		}
+		return run("node4", script)
+	}, "Debian")
+	page("nodes.md").Follow(t, run, "Adding a node")
+	page("pacemaker.md").Follow(t, run, "Adding a node")
+	page("nodes.md").Follow(t, run, "Removing a node")
+	page("pacemaker.md").Follow(t, run, "Removing a node")
+	if out := nodes["node1"].run("crm_mon -1"); strings.Contains(out, "node4") || !strings.Contains(out, "Started node") {
+		t.Errorf("want the resource started and node4 gone:\n%s", out)
+	}
+}
