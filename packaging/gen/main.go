@@ -217,14 +217,14 @@ func wordOf(k *config.Key) string { return k.Name[strings.LastIndexByte(k.Name, 
 // lineMax is the longest line of text in bytes; longer ones are hard to compare.
 const lineMax = 78
 
-// roff escapes a text and breaks it into lines.
+// roff escapes a text and breaks it into lines. Each sentence starts a new line.
 func roff(s string) string {
 	var b strings.Builder
-	column := 0
+	column, previous := 0, ""
 	for _, word := range strings.Fields(strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(s)) {
 		switch {
 		case column == 0:
-		case column+1+len(word) > lineMax:
+		case column+1+len(word) > lineMax, sentenceEnd.MatchString(previous + " " + word):
 			b.WriteByte('\n')
 			column = 0
 		default:
@@ -235,7 +235,7 @@ func roff(s string) string {
 			word = `\&` + word // not a request
 		}
 		b.WriteString(word)
-		column += len(word)
+		column, previous = column+len(word), word
 	}
 	b.WriteByte('\n')
 	return b.String()
