@@ -25,5 +25,5 @@ func Example() {
 	fmt.Println(err)
 	// Output:
 	// node 1 has [127.0.0.1] <nil>
-	// cfg: addresses of node 9: there is no such node
+	// cfg: get addresses of node 9: no such node
 }

@@ -43,7 +43,7 @@ func Example() {
 	fmt.Println("missing:", errors.Is(err, cserr.NotExist))
 	// Output:
 	// /var/log/messages <nil>
-	// ckpt: read "next file" of "backup": there is none
+	// ckpt: read "next file" of "backup": does not exist
 	// missing: true
 }
 
@@ -63,7 +63,7 @@ func ExampleCheckpoint_Swap() {
 	fmt.Println(race.Swap(ctx, "winner", nil, []byte("Otto")))
 	// Output:
 	// <nil>
-	// ckpt: change "winner" of "race": somebody else has changed it
+	// ckpt: change "winner" of "race": modified by another client
 }
 
 func ExampleCheckpoint_Sections() {

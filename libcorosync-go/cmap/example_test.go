@@ -29,7 +29,7 @@ func Example() {
 	fmt.Println("missing:", errors.Is(err, cserr.NotExist))
 	// Output:
 	// the cluster is one
-	// cmap: get "app.size": there is no such key
+	// cmap: get "app.size": no such key
 	// missing: true
 }
 

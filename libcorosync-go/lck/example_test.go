@@ -35,7 +35,7 @@ func Example() {
 	<-done
 	// Output:
 	// the first one works
-	// lck: lock "backup": somebody else has it
+	// lck: lock "backup": held by another client
 	// the first one ends
 	// the second one works
 }

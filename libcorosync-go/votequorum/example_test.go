@@ -24,5 +24,5 @@ func Example() {
 	fmt.Println(err)
 	// Output:
 	// 1 of 1 votes, 1 needed
-	// votequorum: votes of node 9: there is no such node
+	// votequorum: get votes of node 9: no such node
 }
