@@ -18,13 +18,13 @@ INSTALL     ?= install
 
 # Programs are found, not listed: a new tool is a new directory.
 DAEMON      := daemon/cmd/corosync
-TOOLS       := $(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go))
+PLUGIN_HOST := lcr/cmd/corosync-plugin
+TOOLS       := $(filter-out %/corosync-plugin,$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
-PROGRAMS    := $(DAEMON) $(SIMULATOR) $(TOOLS)
-# Runs from build/ and is not installed: it brings the harness of the tests.
-LAB         := tests/corosync-lab
-# Debian installs these two in bin, everything else in sbin.
-IN_BIN      := corosync-blackbox corosync-vqsim
+LAB         := daemon/cmd/corosync-lab
+PROGRAMS    := $(DAEMON) $(PLUGIN_HOST) $(SIMULATOR) $(LAB) $(TOOLS)
+# These go to bin, everything else to sbin.
+IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
 CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
 API_VERSION ?= 3.2.0
@@ -51,7 +51,7 @@ build: build-go libs ## compile the daemon and the tools into build/ (static, no
 .PHONY: build-go
 build-go:
 	@mkdir -p $(BUILDDIR)
-	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS) $(LAB))
+	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
 
 check: ## quick tests, no root needed: go vet, import rules, compatibility, unit tests, 100 simulated clusters
 	$(GO) vet ./...
@@ -128,7 +128,7 @@ bench: modules ## measure against the C daemon, etcd and the latest release, and
 
 .PHONY: microbench
 microbench: modules ## the Go benchmarks of the packages
-	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./libcorosync-go/...
+	$(GO) test -count=1 -timeout 30m -run '^$$' -bench . -benchmem ./daemon/... ./lcr/... ./libcorosync-go/...
 
 lint: ## gofmt, go vet, import rules, golangci-lint on new files
 	@out=$$(gofmt -l $$(git ls-files '*.go')); if [ -n "$$out" ]; then echo "not gofmt-ed:" $$out; exit 1; fi

@@ -3,7 +3,7 @@ package component
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand passes the programs on to the next daemon, or takes them over. They do not notice.

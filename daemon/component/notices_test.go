@@ -13,10 +13,10 @@ import (
 	sd "github.com/coreos/go-systemd/v22/daemon"
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // relayService sends each message that it gets on its client socket as a notification, and exits on "exit". It

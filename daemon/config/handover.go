@@ -1,6 +1,6 @@
 package config
 
-import "github.com/corosync-go/corosync/daemon/handover"
+import "github.com/corosync-go/corosync/lcr/handover"
 
 // Hand saves the configuration that is in force, which the file may not have any more, or restores it.
 func (c *Config) Hand(s *handover.State, env Env) {

@@ -3,7 +3,7 @@ package icmap
 import (
 	"slices"
 
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand saves the keys and who may not write them, or puts them into this map. No tracker is told. Keys that only this map has stay:

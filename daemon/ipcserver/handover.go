@@ -7,9 +7,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 )

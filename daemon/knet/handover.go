@@ -3,7 +3,7 @@ package knet
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand saves what is known of the other nodes, or restores it. Then apply calls [Handle.Apply] with the settings that were in force.

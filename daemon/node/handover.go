@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/config"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 )
 

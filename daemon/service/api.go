@@ -2,10 +2,10 @@ package service
 
 import (
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // ID is the number of a service, as it stands in exec messages, in the sync service list and in the service's cmap keys.

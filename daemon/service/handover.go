@@ -1,6 +1,6 @@
 package service
 
-import "github.com/corosync-go/corosync/daemon/handover"
+import "github.com/corosync-go/corosync/lcr/handover"
 
 // Hand saves the state of the router and of all services, or restores it once they are loaded. clients returns the connections of a
 // service, oldest first.

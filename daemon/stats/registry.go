@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Reader gives the present values of one owner to o.

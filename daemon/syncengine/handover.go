@@ -1,6 +1,6 @@
 package syncengine
 
-import "github.com/corosync-go/corosync/daemon/handover"
+import "github.com/corosync-go/corosync/lcr/handover"
 
 // Hand saves what is remembered between two synchronisations, or restores it.
 func (r *Runner) Hand(s *handover.State) {

@@ -1,6 +1,6 @@
 /*
  * What the program around a plug-in of corosync 1.x and the process in which the plug-in runs tell each
- * other. libcorosync-go/cmd/internal/plugin/wire.go has the other end.
+ * other. lcr/internal/plugin/wire.go has the other end.
  */
 #ifndef HOST_H
 #define HOST_H

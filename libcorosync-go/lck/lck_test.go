@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/lck"
 	"github.com/corosync-go/corosync/tests/onenode"
 )

@@ -196,6 +196,7 @@ fi
 /usr/share/dbus-1/system.d/corosync-signals.conf
 /usr/sbin/corosync*
 /usr/bin/corosync-blackbox
+/usr/bin/corosync-lab
 /usr/lib/systemd/system/corosync*.service
 /usr/share/snmp/mibs/COROSYNC-MIB.txt
 /usr/share/bash-completion/completions/corosync*

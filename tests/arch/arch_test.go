@@ -26,9 +26,10 @@ var layers = []struct {
 	paths []string
 	among bool // packages of this line may import each other
 }{
-	{paths: []string{"lcr", "daemon/handover"}},
+	{paths: []string{"lcr"}, among: true}, // the registry and the hand-over codec
+	{paths: []string{"daemon/handover"}},  // deprecated
 	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi"}},
-	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal"}, among: true},
+	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal", "libcorosync-go/component/hostio/pack"}, among: true},
 	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc", "libcorosync-go/lookup"}},
 	{paths: []string{"libcorosync-go/conn"}},
 	{paths: []string{"libcorosync-go/internal/call"}}, // what the service packages share
@@ -38,8 +39,9 @@ var layers = []struct {
 		"libcorosync-go/sam", "libcorosync-go/confdb", "libcorosync-go/evs", "libcorosync-go/pload",
 		"libcorosync-go/ckpt", "libcorosync-go/clm", "libcorosync-go/evt", "libcorosync-go/lck", "libcorosync-go/msg", "libcorosync-go/tmr", "libcorosync-go/amf"}, among: true},
 	{paths: []string{"libcorosync-go/replica"}, among: true},
-	{paths: []string{"libcorosync-go/internal/saf", "libcorosync-go/internal/store"}, among: true},
+	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
+	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
 	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},
@@ -57,6 +59,8 @@ var layers = []struct {
 	{paths: []string{"daemon/engine", "daemon/ipcserver"}, among: true},
 	{paths: []string{"daemon/component"}},
 	{paths: []string{"daemon/node"}, among: true},
+	{paths: []string{"daemon/internal/health", "daemon/lab"}},
+	{paths: []string{"daemon/internal/server"}},
 	{paths: []string{"daemon/cmd"}},
 	{paths: []string{"tests"}, among: true},
 	{paths: []string{"packaging"}}, // reads tables of the program to write the manual
@@ -65,11 +69,10 @@ var layers = []struct {
 // forbidden are edges that the layers would allow, each with its reason.
 var forbidden = []struct {
 	from, to string
-	except   []string // allowed beneath "to"
 	why      string
 }{
-	{from: "libcorosync-go", to: "daemon", except: []string{"daemon/handover"}, why: "clients link the libraries, not the daemon"},
-	{from: "lcr", to: "daemon", why: "the registry knows no component"},
+	{from: "libcorosync-go", to: "daemon", why: "clients link the libraries, not the daemon"},
+	{from: "lcr", to: "daemon", why: "services run outside the daemon"},
 	{from: "daemon", to: "libcorosync-go/conn", why: "the daemon is the server end"},
 	{from: "daemon", to: "libcorosync-go/cpg", why: "the daemon is no client of itself"},
 	{from: "daemon", to: "libcorosync-go/cmd", why: "tools are clients"},
@@ -92,7 +95,7 @@ var forbidden = []struct {
 // imports would bring one.
 var pure = []string{
 	"libcorosync-go/cabi", "libcorosync-go/ipcmsg", "libcorosync-go/replica",
-	"libcorosync-go/internal/saf/pack", "libcorosync-go/internal/saf/stream", "libcorosync-go/internal/saf/clm", "libcorosync-go/internal/saf/ckpt", "libcorosync-go/internal/saf/evt", "libcorosync-go/internal/saf/lck", "libcorosync-go/internal/saf/msg", "libcorosync-go/internal/saf/amf", "libcorosync-go/internal/saf/tmr",
+	"libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"tests/history",
 }
@@ -182,7 +185,7 @@ func TestImportDirections(t *testing.T) {
 				t.Errorf("%s imports %s, its neighbour", from, to)
 			}
 			for _, f := range forbidden {
-				if under(from, f.from) && under(to, f.to) && !slices.ContainsFunc(f.except, func(e string) bool { return under(to, e) }) {
+				if under(from, f.from) && under(to, f.to) {
 					t.Errorf("%s imports %s: %s", from, to, f.why)
 				}
 			}

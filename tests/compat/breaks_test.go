@@ -19,7 +19,7 @@ var breaks = []struct{ surface, files, before, after, want string }{
 	{"flags", tools + "cpgtool/*.go", "options.Added = tool.OutputOptions", "", "corosync-cpgtool --output VALUE:"},
 	{"flags", tools + "status/*.go", `Aliases: []string{"w"},`, "", "corosync-status -w:"},
 	{"flags", "daemon/cmd/corosync/*.go", `"c:l:f`, `"c:f`, "corosync -l VALUE:"},
-	{"flags", "tests/corosync-lab/*.go", `"loss", "heal",`, `"loss",`, "corosync-lab heal:"},
+	{"flags", "daemon/lab/labcmd/*.go", `"loss", "heal",`, `"loss",`, "corosync-lab heal:"},
 	{"config-keys", "daemon/config/*.go", `{Name: "totem.secauth"`, `{Name: "totem.secure"`, "totem.secauth (str):"},
 	{"cmap-constants", "daemon/*/*.go", `"runtime.force_gather"`, `"runtime.gather"`, "runtime.force_gather:"},
 	{"cmap-keys", "daemon/stats/*.go", `"msg_reserved"`, `"reserved"`, "stats.pg.msg_reserved (u32):"},

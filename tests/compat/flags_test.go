@@ -92,11 +92,11 @@ func standardFlags(p program) []string {
 }
 
 // subcommands reads the variable "commands" (corosync-lab) and the switch in the function "command" (corosync-vqsim)
-// of a main package.
+// of a command's own package.
 func subcommands(p program) []string {
 	var names []string
 	for obj, d := range p.decls {
-		if obj.Pkg().Name() != "main" {
+		if name := obj.Pkg().Name(); name != "main" && name != "labcmd" {
 			continue
 		}
 		if spec, ok := d.syntax.(*ast.ValueSpec); ok && obj.Name() == "commands" {

@@ -151,7 +151,7 @@ func (c commands) completeArguments(t *testing.T) {
 // Each package that installs a command also installs its completion. The rpm of the daemon takes all that are left.
 func TestCompletionIsPackaged(t *testing.T) {
 	const completions = "usr/share/bash-completion/completions/"
-	executable := regexp.MustCompile(`(?m)^(%exclude /|/|)usr/s?bin/(corosync.*)$`)
+	executable := regexp.MustCompile(`(?m)^(%exclude /|/|)usr/s?bin/(corosync\S*)$`)
 	dir := workingTree(t).dir
 	found := 0
 	for _, file := range glob(t, dir, "packaging/debian/*.install", "packaging/rpm/*.spec") {

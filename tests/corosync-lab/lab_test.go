@@ -34,7 +34,7 @@ func newUser(t *testing.T) *user {
 	if ok, why := netns.Supported(); !ok {
 		t.Skip("skip: " + why)
 	}
-	u := &user{t: t, program: netns.BuildGo(t, "tests/corosync-lab"), runtime: t.TempDir()}
+	u := &user{t: t, program: netns.BuildGo(t, "daemon/cmd/corosync-lab"), runtime: t.TempDir()}
 	path := os.Getenv("PATH")
 	for _, p := range []string{u.program, netns.BuildGo(t, "daemon/cmd/corosync"), netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")} {
 		// Everybody may enter the directory of a program, and the one above it.
@@ -157,7 +157,7 @@ func TestKeeperDies(t *testing.T) {
 		u.types("up -n 2", 0, "2 of 2 nodes, quorate")
 		var keepers []int
 		for pid, line := range u.processes() {
-			if strings.Contains(line, " "+keeperCommand+" ") {
+			if strings.Contains(line, " "+"keeper"+" ") {
 				keepers = append(keepers, pid)
 			}
 		}

@@ -66,7 +66,7 @@ func TestReadmeCommands(t *testing.T) {
 	must(t, os.Chmod(runtimeDir, 0o700)) // corosync-lab requires that
 	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
 	if !long {
-		installPrograms(t, tree+"/build", "daemon/cmd/corosync", "tests/corosync-lab")
+		installPrograms(t, tree+"/build", "daemon/cmd/corosync", "daemon/cmd/corosync-lab")
 	}
 
 	outputs := map[string]string{}

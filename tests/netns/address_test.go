@@ -119,7 +119,7 @@ func TestAddressFromBindnetaddr(t *testing.T) {
 	for transport, network := range map[string]string{Knet: "10.77.0.0", UDPU: "10.77.0.0", UDP: "10.77.5.5"} {
 		t.Run(transport, func(t *testing.T) {
 			c := newAddressLab(t, Options{
-				Transport: transport, TotemText: "interface {\nbindnetaddr: " + network + "\n}\n", Quorum: []KV{{"expected_votes", "1"}},
+				Transport: transport, TotemText: "interface {\nbindnetaddr: " + network + "\n}\n", Quorum: []KV{{Key: "expected_votes", Value: "1"}},
 			})
 			c.configure("ring0_addr", "#")
 			c.UpAndFormed(patience)
@@ -132,7 +132,7 @@ func TestAddressFromBindnetaddr(t *testing.T) {
 
 // linkLocalLab returns two nodes that have fe80::ID on both interfaces.
 func linkLocalLab(t *testing.T, opt Options) addressLab {
-	opt.Nodes, opt.Links, opt.IPv6, opt.Totem = 2, 2, true, []KV{{"ip_version", "ipv6"}}
+	opt.Nodes, opt.Links, opt.IPv6, opt.Totem = 2, 2, true, []KV{{Key: "ip_version", Value: "ipv6"}}
 	c := newAddressLab(t, opt)
 	for _, n := range c.Nodes {
 		c.assign(n, "eth0", fmt.Sprintf("fe80::%d/64", n.ID))

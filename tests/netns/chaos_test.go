@@ -305,7 +305,7 @@ func (c *chaos) actions(f chaosFault) []action {
 	case "interface":
 		return []action{from(func() { n.interfaceDown("eth0") }), to(func() {
 			n.interfaceUp("eth0")
-			n.configured("multicast route", n.routeMulticast(n.Link("eth0")))
+			n.configured("multicast route", n.RouteMulticast(n.Link("eth0")))
 		})}
 	case "cable":
 		return []action{from(func() { c.SetLink(0, n.ID, false) }), to(func() { c.SetLink(0, n.ID, true) })}

@@ -88,12 +88,12 @@ func newChaosPlan(seed uint64, d time.Duration) chaosPlan {
 	if os.Getenv("COROSYNC_CHAOS_TRANSPORT") == Knet {
 		p.opt.Transport, p.opt.Links = Knet, 1+int(seed%2)
 		if seed%3 > 0 {
-			p.opt.Totem = []KV{{"crypto_cipher", "aes256"}, {"crypto_hash", "sha256"}, {"key", strings.Repeat("c", 128)}}
+			p.opt.Totem = []KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("c", 128)}}
 		}
 	}
 	// Into a file that the faults do not fill, too.
-	p.opt.Logging = []KV{{"to_stderr", "yes"}}
-	p.opt.Totem = append(p.opt.Totem, KV{"token_coefficient", "0"})
+	p.opt.Logging = []KV{{Key: "to_stderr", Value: "yes"}}
+	p.opt.Totem = append(p.opt.Totem, KV{Key: "token_coefficient", Value: "0"})
 	for range nodes {
 		p.loads = append(p.loads, Load{
 			Rate: 50 + rnd.IntN(250), Window: 4 + rnd.IntN(40), Again: true,

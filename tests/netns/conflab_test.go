@@ -165,7 +165,7 @@ func (l *confLab) cmap(prefix string) map[string]string {
 		argv = []string{"corosync-cmapctl", "-m", "stats", prefix}
 	}
 	out, err := l.node.Try(argv...)
-	if err != nil {
+	if noMatch := ExitCode(err) == 1 && out == ""; err != nil && !noMatch {
 		l.t.Fatalf("%v: %v: %s", argv, err, out)
 	}
 	values := map[string]string{}

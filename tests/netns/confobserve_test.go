@@ -234,11 +234,12 @@ func (l *confLab) nice() string {
 
 // ipcType tells from the memory mappings of the daemon how it serves a client.
 func (l *confLab) ipcType() string {
-	client := l.node.Spawn("tracker", "corosync-cmapctl", "-t", "totem.token")
+	l.messages++
+	client := l.node.Spawn(fmt.Sprint("monitor", l.messages), "corosync-quorumtool", "-m")
 	defer client.kill()
 	l.Eventually(confPatience, func() error {
-		if l.get("stats.ipcs.global.active") != "2" {
-			return errors.New("the tracker is not connected")
+		if !(confNumber(l.get("stats.ipcs.global.active")) > 2) {
+			return errors.New("the client is not connected")
 		}
 		return nil
 	})
@@ -322,7 +323,7 @@ func (l *confLab) stderr() string { return l.file("log/daemon.out") }
 // level returns the least severe level that reaches a log.
 func (l *confLab) level(read func() string) string {
 	log := l.reloadLog(read)
-	for _, line := range []KV{{"debug", "entering GATHER state"}, {"info", "Configuring link 0"}, {"notice", "A new membership"}} {
+	for _, line := range []KV{{Key: "debug", Value: "entering GATHER state"}, {Key: "info", Value: "Configuring link 0"}, {Key: "notice", Value: "A new membership"}} {
 		if strings.Contains(log, line.Value) {
 			return line.Key
 		}
@@ -350,9 +351,22 @@ func (l *confLab) facility() string {
 
 func (l *confLab) hasBlackbox() string {
 	l.node.Exec("sh", "-c", "rm -f /var/lib/corosync/fdata*")
-	l.set("runtime.blackbox.dump_flight_data", "str", "yes")
-	time.Sleep(500 * time.Millisecond) // the daemon waits only briefly for the file, and limits the rate of dumps
-	return confChoose(l.file("lib/fdata") != "", "on", "off")
+	l.messages++ // only a new value requests a dump
+	refused := l.logged(500*time.Millisecond, `(Can't store blackbox)`, func() {
+		l.set("runtime.blackbox.dump_flight_data", "str", strconv.Itoa(l.messages))
+	})
+	if _, err := l.node.Try("test", "-s", "/var/lib/corosync/fdata"); err == nil {
+		return "on"
+	}
+	return confChoose(refused != "", "off", "no dump yet")
+}
+
+// configVersion returns the version that node 1 has announced. As upstream, it announces a removal with the next membership.
+func (l *confLab) configVersion() string {
+	if l.keys["totem.config_version"] == "" {
+		l.forceGather()
+	}
+	return l.get("runtime.members.1.config_version")
 }
 
 func (l *confLab) admitsNobody() string {
@@ -367,7 +381,7 @@ func confCheckpointService(l *confLab) {
 	l.keys["service.program"] = BuildGo(l.t, "libcorosync-go/cmd/corosync-plugin")
 }
 
-// durable reports whether the checkpoint service keeps files.
+// durable reports whether the checkpoint service keeps its state on disk.
 func (l *confLab) durable() string {
 	l.Eventually(confPatience, func() error {
 		if state := l.get("runtime.components.openais_ckpt.state"); state != "running" {
@@ -375,5 +389,5 @@ func (l *confLab) durable() string {
 		}
 		return nil
 	})
-	return confChoose(exists(filepath.Join(l.node.Dir(), "lib/services/openais_ckpt.1")), "yes", "no")
+	return confChoose(exists(filepath.Join(l.node.Dir(), "lib/services/openais_ckpt.1/state-a.db")), "yes", "no")
 }

@@ -101,9 +101,9 @@ func confLossProbes() []confProbe {
 func confPublishedProbes() []confProbe {
 	var probes []confProbe
 	for _, kv := range []KV{
-		{"token_warning", "40"}, {"token_retransmit", "300"}, {"token_retransmits_before_loss_const", "10"}, {"hold", "200"},
-		{"join", "150"}, {"send_join", "300"}, {"merge", "500"}, {"seqno_unchanged_const", "60"}, {"miss_count_const", "12"},
-		{"fail_recv_const", "500"}, {"knet_pmtud_interval", "5"}, {"interface.knet_ping_interval", "300"}, {"interface.knet_ping_timeout", "900"},
+		{Key: "token_warning", Value: "40"}, {Key: "token_retransmit", Value: "300"}, {Key: "token_retransmits_before_loss_const", Value: "10"}, {Key: "hold", Value: "200"},
+		{Key: "join", Value: "150"}, {Key: "send_join", Value: "300"}, {Key: "merge", Value: "500"}, {Key: "seqno_unchanged_const", Value: "60"}, {Key: "miss_count_const", Value: "12"},
+		{Key: "fail_recv_const", Value: "500"}, {Key: "knet_pmtud_interval", Value: "5"}, {Key: "interface.knet_ping_interval", Value: "300"}, {Key: "interface.knet_ping_timeout", Value: "900"},
 	} {
 		probes = append(probes, confProbe{key: "totem." + kv.Key, name: "published", value: kv.Value,
 			on:  confFixture{keys: confKeys{"totem.transport": Knet}},
@@ -124,7 +124,7 @@ func confTransportProbes() []confProbe {
 	}
 	return []confProbe{
 		{key: "totem.version", value: "3", means: confMeans{"": "2"}, invalid: true, see: confKey("totem.version")},
-		{key: "totem.config_version", value: "7", see: confKey("runtime.members.1.config_version")},
+		{key: "totem.config_version", value: "7", see: (*confLab).configVersion},
 		{key: "totem.cluster_name", on: udp, value: "lac", means: confMeans{"": group, "lac": "239.192.2.215"}, see: (*confLab).group},
 		{key: "totem.transport", value: UDPU, see: func(l *confLab) string { return confChoose(len(l.cmap("stats.knet.")) > 0, Knet, UDPU) }},
 		{key: "totem.ip_version", on: named(UDPU), value: "ipv4", means: confMeans{"ipv6-4": "ipv6"}, see: (*confLab).family},
@@ -323,9 +323,9 @@ func confLoggingProbes() []confProbe {
 		{key: "logging.syslog_priority", on: quiet, value: "notice", see: syslog},
 		{key: "logging.syslog_facility", on: quiet, value: "local3", see: (*confLab).facility},
 		{key: "logging.debug", value: "on", means: confMeans{"off": "info", "on": "debug"}, see: file},
-		{key: "logging.timestamp", value: "on", see: confLogFormat(KV{"hires", `:\d\d\.\d{3} .*` + line}, KV{"on", `:\d\d .*` + line})},
-		{key: "logging.fileline", value: "on", see: confLogFormat(KV{"on", `\] \S+\.go:\d+ ` + line}, KV{"off", `\] ` + line})},
-		{key: "logging.function_name", value: "on", see: confLogFormat(KV{"on", `\] \S+ ` + line}, KV{"off", `\] ` + line})},
+		{key: "logging.timestamp", value: "on", see: confLogFormat(KV{Key: "hires", Value: `:\d\d\.\d{3} .*` + line}, KV{Key: "on", Value: `:\d\d .*` + line})},
+		{key: "logging.fileline", value: "on", see: confLogFormat(KV{Key: "on", Value: `\] \S+\.go:\d+ ` + line}, KV{Key: "off", Value: `\] ` + line})},
+		{key: "logging.function_name", value: "on", see: confLogFormat(KV{Key: "on", Value: `\] \S+ ` + line}, KV{Key: "off", Value: `\] ` + line})},
 		{key: "logging.blackbox", value: "off", see: (*confLab).hasBlackbox},
 	}
 }

@@ -183,6 +183,7 @@ func TestConfReferenceIgnoredKeys(t *testing.T) {
 		values := l.cmap("runtime.config.")
 		delete(values, "runtime.config.totem.downcheck") // published for compatibility
 		maps.Copy(values, l.cmap("runtime.votequorum."))
+		delete(values, "runtime.votequorum.atb_type") // every reload creates it
 		return fmt.Sprint(values, l.status("Total votes"), l.status("Flags"), strings.Count(l.node.ReadLog(), "192.0.2.9}"))
 	}
 	l.start()

@@ -44,7 +44,7 @@ func (p confPacket) knet(from int, kind packet.Type) bool {
 // sniff runs action, if any, and then passes packets to done until that returns true or limit has passed.
 func (l *confLab) sniff(limit time.Duration, action func(), done func(confPacket) bool) {
 	fd := -1
-	l.must(inNetworkOf(l.node.init.Process.Pid, func() (err error) {
+	l.must(inNetworkOf(l.node.InitPID(), func() (err error) {
 		fd, err = unix.Socket(unix.AF_PACKET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 		return err
 	}))
@@ -290,7 +290,10 @@ func (l *confLab) pingTimeout() string {
 		})
 		l.Node(2).Pause()
 	})
-	return confMillis(time.Since(pong))
+	silence := time.Since(pong)
+	// The daemon extends the timeout by twice the average latency, which earlier pauses have raised.
+	latency := time.Duration(confNumber(l.get("stats.knet.node2.link0.latency_ave"))) * time.Microsecond
+	return confMillis(silence - 2*latency)
 }
 
 // discoveryInterval is the time in seconds between two path MTU discoveries of node 1.
@@ -308,7 +311,7 @@ func (l *confLab) discoveryInterval() string {
 // blocksUnlisted sends a datagram to the daemon from node 2, which is not in the nodelist.
 func (l *confLab) blocksUnlisted() string {
 	verdict := l.logged(confPatience, `(Packet rejected|Received message)`, func() {
-		l.must(inNetworkOf(l.Node(2).init.Process.Pid, func() error {
+		l.must(inNetworkOf(l.Node(2).InitPID(), func() error {
 			conn, err := net.Dial("udp4", l.node.IP(0)+":5405")
 			if err != nil {
 				return err

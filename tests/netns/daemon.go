@@ -15,26 +15,9 @@ import (
 	"time"
 )
 
-// Daemon names a corosync daemon.
-type Daemon struct {
-	Name string // for test names and logs: "c", "go"
-	Path string
-	Args []string // nil means -f
-}
-
-// CDaemon is the C daemon of the distribution. COROSYNC_C_DAEMON overrides its
-// path, /usr/sbin/corosync.
-func CDaemon() Daemon {
-	p := os.Getenv("COROSYNC_C_DAEMON")
-	if p == "" {
-		p = "/usr/sbin/corosync"
-	}
-	return Daemon{Name: "c", Path: p}
-}
-
 // lacks asks our daemon, by testing a configuration, whether it has the
 // transport of opt built in; it returns the reason if not.
-func (d Daemon) lacks(opt Options) string {
+func lacks(d Daemon, opt Options) string {
 	if d.Name != "go" || opt.Transport != Knet {
 		return ""
 	}

@@ -37,7 +37,7 @@ func TestPowerCut(t *testing.T) {
 		} {
 			opt := Options{Nodes: nodes, TokenMS: -1, Transport: Knet, Daemons: ringOf(t, row.mix)}
 			if row.silence != "" {
-				opt.Totem = []KV{{"silence_timeout", row.silence}}
+				opt.Totem = []KV{{Key: "silence_timeout", Value: row.silence}}
 			}
 			c := New(t, opt)
 			c.UpAndFormed(patience)
@@ -147,7 +147,7 @@ func TestLargeRing(t *testing.T) {
 		nodes  int
 		within time.Duration
 	}{{64, 20 * time.Second}, {128, time.Minute}} {
-		c := New(t, Options{Nodes: ring.nodes, TokenMS: 3000, Daemon: GoDaemon(t), Totem: []KV{{"token_coefficient", "0"}}})
+		c := New(t, Options{Nodes: ring.nodes, TokenMS: 3000, Daemon: GoDaemon(t), Totem: []KV{{Key: "token_coefficient", Value: "0"}}})
 		ready := func(nodes []*Node, begin time.Time) time.Duration {
 			var last time.Time
 			c.Eventually(5*ring.within, func() (err error) {

@@ -24,7 +24,8 @@
 // when a switch in the middle fails. No packet filter is needed for it. Where only
 // one node shall not hear another, that one sends to a wrong hardware address.
 //
-// The package owns topology, files, processes and waiting. It does not own
+// Package daemon/lab builds the namespaces and links. This package adds processes,
+// recording and waiting, and turns errors into test failures. It does not own
 // what a correct cluster is: that is package history for deliveries, and the
 // tests themselves. It knows a daemon only as a path with a name, so that the
 // same scenario runs on the C daemon (which shows that the scenario is sound)

@@ -4,7 +4,6 @@ package netns
 
 import (
 	"fmt"
-	"math"
 	"regexp"
 	"strconv"
 	"testing"
@@ -65,14 +64,6 @@ func TestDropInbound(t *testing.T) {
 		await(before + tc.min)
 		if got := closedPortDatagrams(n) - before; got > tc.max {
 			t.Errorf("%+v: %d datagrams from node %d arrived at %s, want at most %d", tc.rules, got, tc.from, tc.to, tc.max)
-		}
-	}
-}
-
-func TestDropRuleValidation(t *testing.T) {
-	for _, rule := range []DropRule{{Percent: -1}, {Percent: 101}, {Percent: math.NaN()}, {From: "n1", Percent: 100}} {
-		if _, err := dropBatch([]DropRule{rule}); err == nil {
-			t.Errorf("%+v is accepted", rule)
 		}
 	}
 }

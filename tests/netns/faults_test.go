@@ -244,7 +244,7 @@ func TestNodelistReload(t *testing.T) {
 // A lower timeout must hold at once: a crash is seen accordingly.
 func TestTokenReload(t *testing.T) {
 	eachRing(t, func(t *testing.T, ds []Daemon) {
-		c := New(t, Options{Nodes: 3, Daemons: ds, TokenMS: 10000, Totem: []KV{{"token_coefficient", "0"}}})
+		c := New(t, Options{Nodes: 3, Daemons: ds, TokenMS: 10000, Totem: []KV{{Key: "token_coefficient", Value: "0"}}})
 		c.UpAndFormed(formTimeout)
 		c.RecordAll(Load{Rate: 200, Again: true}, 1, 2)
 		c.WaitGroup(formTimeout)
@@ -282,9 +282,9 @@ func TestTokenReload(t *testing.T) {
 // Each sends in its own size, and all take both.
 func TestFrameSizes(t *testing.T) {
 	eachRing(t, func(t *testing.T, ds []Daemon) {
-		c := New(t, Options{Nodes: 3, Daemons: ds, MTU: 9000, Totem: []KV{{"netmtu", "8900"}}})
+		c := New(t, Options{Nodes: 3, Daemons: ds, MTU: 9000, Totem: []KV{{Key: "netmtu", Value: "8900"}}})
 		small := c.Opt
-		small.Totem = []KV{{"netmtu", "1500"}}
+		small.Totem = []KV{{Key: "netmtu", Value: "1500"}}
 		if err := c.Node(3).WriteConf(small.Conf()); err != nil {
 			t.Fatal(err)
 		}

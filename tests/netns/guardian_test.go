@@ -151,7 +151,7 @@ func (n *Node) listen() *ear {
 	t := n.c.t
 	t.Helper()
 	e := &ear{done: make(chan struct{})}
-	err := inNetworkOf(n.init.Process.Pid, func() (err error) {
+	err := inNetworkOf(n.InitPID(), func() (err error) {
 		if e.conn, err = net.ListenPacket("udp4", n.IP(0)+":5405"); err != nil {
 			return err
 		}

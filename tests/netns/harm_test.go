@@ -148,7 +148,7 @@ func TestTrace(t *testing.T) {
 		`trace .*\[TOTEM \] Sending to all: message 1 of ring 1\.[0-9a-f]+ from node 1, \d+ bytes`,
 		`trace .*\[VOTEQ \] Message execNodeInfo from node 1, \d+ bytes`,
 	}
-	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t), Logging: []KV{{"debug", "trace"}}})
+	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t), Logging: []KV{{Key: "debug", Value: "trace"}}})
 	c.UpAndFormed(formTimeout)
 	n := c.Node(1)
 	for _, re := range lines {

@@ -44,7 +44,7 @@ func TestKnetMixed(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			o := Options{Nodes: c.nodes, Links: c.links, Transport: Knet, Daemons: mixed(t, c.nodes)}
 			if c.crypto {
-				o.Totem = []KV{{"crypto_cipher", "aes256"}, {"crypto_hash", "sha256"}, {"key", fmt.Sprintf("%0150d", 7)}}
+				o.Totem = []KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: fmt.Sprintf("%0150d", 7)}}
 			}
 			cl := New(t, o)
 			cl.UpAndFormed(20 * time.Second)
@@ -94,7 +94,7 @@ func TestKnetTools(t *testing.T) {
 const oldKey, newKey = "0000000000000000000000000000000000000001", "0000000000000000000000000000000000000002"
 
 func encrypt(cipher, hash, key string) []KV {
-	return []KV{{"crypto_cipher", cipher}, {"crypto_hash", hash}, {"key", strings.Repeat(key, 4)}}
+	return []KV{{Key: "crypto_cipher", Value: cipher}, {Key: "crypto_hash", Value: hash}, {Key: "key", Value: strings.Repeat(key, 4)}}
 }
 
 // rewrite changes corosync.conf on all nodes and has one of them ask all to read it.

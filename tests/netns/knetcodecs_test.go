@@ -25,9 +25,9 @@ func TestKnetCodecs(t *testing.T) {
 		t.Run(k.cipher+" "+k.hash+" "+k.compressor, func(t *testing.T) {
 			t.Parallel()
 			o := Options{Nodes: 2, Transport: Knet, Daemons: mixed(t, 2), Totem: append(encrypt(k.cipher, k.hash, oldKey),
-				KV{"knet_compression_model", k.compressor})}
+				KV{Key: "knet_compression_model", Value: k.compressor})}
 			if k.compressor == "bzip2" {
-				o.Totem = append(o.Totem, KV{"knet_compression_level", "5"}) // without one, C sends all as it is
+				o.Totem = append(o.Totem, KV{Key: "knet_compression_level", Value: "5"}) // without one, C sends all as it is
 			}
 			c := New(t, o)
 			c.UpAndFormed(patience)

@@ -72,7 +72,7 @@ func knetFaults(t *testing.T, ds []Daemon) {
 	}
 	// A link of C is patient when it is new, or was down. The token has to be so, too.
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, TokenMS: 10000, Daemons: ds, TotemText: timers,
-		Totem: append(encrypt("aes256", "sha256", oldKey), KV{"token_coefficient", "0"})})
+		Totem: append(encrypt("aes256", "sha256", oldKey), KV{Key: "token_coefficient", Value: "0"})})
 	ring := c.UpAndFormed(patience)
 	recs := c.RecordAll(Load{Rate: 50, Size: "64:6000", Again: true})
 	c.WaitGroup(patience)

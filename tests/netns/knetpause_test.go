@@ -34,7 +34,7 @@ var losses = []struct {
 
 // pauses returns the longest time without a delivery on any node, for each loss.
 func pauses(t *testing.T, daemons []Daemon) []time.Duration {
-	c := New(t, Options{Nodes: 3, Links: 1 + len(losses), Transport: Knet, Daemons: daemons, Totem: append(encrypt("aes256", "sha256", oldKey), KV{"token_coefficient", "0"})})
+	c := New(t, Options{Nodes: 3, Links: 1 + len(losses), Transport: Knet, Daemons: daemons, Totem: append(encrypt("aes256", "sha256", oldKey), KV{Key: "token_coefficient", Value: "0"})})
 	ring := c.UpAndFormed(formTimeout)
 	recs := c.RecordAll(Load{Rate: 200, Size: "64:1000"})
 	c.WaitGroup(formTimeout)

@@ -3,23 +3,23 @@
 package netns
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"os/user"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab"
 )
+
+// host provides the namespaces and files of a node, and runs commands in it.
+type host = lab.Node
 
 // Node is one machine of a cluster.
 type Node struct {
@@ -27,71 +27,12 @@ type Node struct {
 	Name   string // host name and name in the nodelist: n1, n2, ...
 	Daemon Daemon // what Start runs; may be changed while stopped
 
+	*host
 	c       *Cluster
 	dir     string
-	init    *exec.Cmd
-	netlink *netlink.Handle
 	proc    *Proc // the daemon, nil before the first Start
 	procs   []*Proc
 	records int // recorders started, for names
-}
-
-// execTimeout bounds one command in a node: a client that hangs on a daemon is
-// a finding, and must not stop the suite.
-const execTimeout = 30 * time.Second
-
-func (n *Node) enterArgs(argv []string) []string {
-	pid := strconv.Itoa(n.init.Process.Pid)
-	return append([]string{"-t", pid, "-n", "-m", "-u", "-i", "-p", "--"}, argv...)
-}
-
-// Dir is the node's directory as the test sees it: etc, lib, log, rec below it
-// are /etc/corosync, /var/lib/corosync, /var/log and recordings.
-func (n *Node) Dir() string { return n.dir }
-
-// IP returns the node's address on link 0, 1, ...
-func (n *Node) IP(link int) string { return nodeIP(link, n.ID).String() }
-
-// Try runs a command in the node and returns its standard output and error,
-// mixed. The error is *exec.ExitError for a status other than zero.
-func (n *Node) Try(argv ...string) (string, error) {
-	return n.TryInput("", argv...)
-}
-
-// TryInput is Try with standard input.
-func (n *Node) TryInput(input string, argv ...string) (string, error) {
-	return n.TryTimeout(execTimeout, input, argv...)
-}
-
-// Command prepares a command that runs in the node, for callers that talk with it while it runs.
-func (n *Node) Command(argv ...string) *exec.Cmd {
-	cmd := exec.Command("nsenter", n.enterArgs(argv)...)
-	cmd.Env = nodeEnv()
-	return cmd
-}
-
-// TryTimeout is TryInput with another bound than 30 s.
-func (n *Node) TryTimeout(d time.Duration, input string, argv ...string) (string, error) {
-	if n.init == nil {
-		return "", errors.New("node is down")
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, "nsenter", n.enterArgs(argv)...)
-	cmd.Env = nodeEnv()
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel = func() error { return unix.Kill(-cmd.Process.Pid, unix.SIGKILL) }
-	cmd.WaitDelay = time.Second
-	if input != "" {
-		cmd.Stdin = strings.NewReader(input)
-	}
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
-	err := cmd.Run()
-	if ctx.Err() != nil {
-		err = fmt.Errorf("%s: no end after %v", strings.Join(argv, " "), d)
-	}
-	return out.String(), err
 }
 
 // Exec is Try for commands that have to succeed; it echoes the command.
@@ -129,11 +70,6 @@ func (n *Node) Spawn(name string, argv ...string) *Proc {
 	}
 	n.procs = append(n.procs, p)
 	return p
-}
-
-// WriteConf replaces the node's corosync.conf.
-func (n *Node) WriteConf(text string) error {
-	return os.WriteFile(filepath.Join(n.dir, "etc/corosync.conf"), []byte(text), 0o644)
 }
 
 // Start runs the node's daemon and returns at once.
@@ -204,64 +140,38 @@ func (n *Node) Resume() {
 func (n *Node) PowerOff() {
 	n.c.t.Helper()
 	n.c.logf("%s: power off", n.Name)
-	// First silence it: the death of one process after the other must not be seen.
-	for l := range n.c.Opt.Links {
-		if err := setPort(n.c.port(l, n.ID), false); err != nil {
-			n.c.t.Fatal(err)
-		}
-	}
-	n.killAll()
-	for l := range n.c.Opt.Links {
-		if err := setPort(n.c.port(l, n.ID), true); err != nil {
-			n.c.t.Fatal(err)
-		}
-	}
-	// What a reboot empties.
-	if out, err := n.Try("sh", "-c", "rm -rf /dev/shm/* /run/*; mkdir -p /run/lock /run/resource-agents"); err != nil {
-		n.c.t.Fatalf("%s: %v: %s", n.Name, err, out)
+	if err := n.host.PowerOff(n.killProcs); err != nil {
+		n.c.t.Fatal(err)
 	}
 }
 
-// killAll kills all processes of the node's pid namespace except its process 1.
-// kill(-1) inside the namespace reaches exactly these.
-func (n *Node) killAll() {
-	_, _ = n.TryTimeout(5*time.Second, "", "sh", "-c", "kill -9 -1") // the shell dies by its own signal
+func (n *Node) killProcs() {
 	for _, p := range n.procs {
 		p.kill()
 	}
 	n.procs = nil
 }
 
-func (n *Node) shutdown() {
-	if n.init == nil {
-		return
-	}
-	for _, p := range n.procs {
-		p.kill()
-	}
-	n.netlink.Close()
-	// The kernel kills what is left of a pid namespace with its process 1, which ends when the last of them is reaped.
-	_ = n.init.Process.Kill()
-	done := make(chan struct{})
-	go func() {
-		_ = n.init.Wait()
-		close(done)
-	}()
-	for {
-		select {
-		case <-done:
-			n.init = nil
-			return
-		case <-time.After(20 * time.Millisecond):
-			n.c.reapOrphans()
-		}
+// DropInbound replaces the node's drop rules; with none, all packets pass. Unlike [Node.Filter] it programs nf_tables through
+// netlink and needs no nft(8). It skips the test if the kernel lacks nf_tables.
+func (n *Node) DropInbound(rules ...DropRule) {
+	n.c.t.Helper()
+	n.c.logf("%s drops %+v", n.Name, rules)
+	if err := n.host.DropInbound(rules...); errors.Is(err, lab.ErrNoFilter) {
+		n.c.t.Skipf("skip: %v", err)
+	} else if err != nil {
+		n.c.t.Fatal(err)
 	}
 }
 
-// ReadLog returns the daemon's log file.
-func (n *Node) ReadLog() string {
-	b, _ := os.ReadFile(filepath.Join(n.dir, "log/corosync/corosync.log")) // absent before the first start
-	return string(b)
+// Link returns the node's interface with the given name, and fails the test if there is none.
+func (n *Node) Link(name string) netlink.Link {
+	n.c.t.Helper()
+	link, err := n.Netlink().LinkByName(name)
+	if err != nil {
+		n.c.t.Fatalf("%s: %s: %v", n.Name, name, err)
+	}
+	return link
 }
 
 // WaitLog waits until the daemon's log matches re at or after offset bytes, and
@@ -294,29 +204,6 @@ func tail(path string, lines int) string {
 		l = l[len(l)-lines:]
 	}
 	return strings.Join(l, "\n")
-}
-
-// pacemakerDirs makes what Debian's pacemaker package has in /var/lib/pacemaker,
-// owned by the cluster user where that exists and may be used.
-func (n *Node) pacemakerDirs() error {
-	base := filepath.Join(n.dir, "pacemaker")
-	if !exists(base) {
-		return nil
-	}
-	uid, gid := 0, 0
-	if u, err := user.Lookup("hacluster"); err == nil {
-		uid, _ = strconv.Atoi(u.Uid)
-		gid, _ = strconv.Atoi(u.Gid)
-	}
-	for _, d := range []string{"", "cib", "pengine", "blackbox", "cores"} {
-		p := filepath.Join(base, d)
-		if err := os.MkdirAll(p, 0o750); err != nil {
-			return err
-		}
-		_ = os.Chown(p, uid, gid) // fails in a user namespace with one id, where pacemaker is not run
-	}
-	_ = os.Chown(filepath.Join(n.dir, "log/pacemaker"), uid, gid)
-	return nil
 }
 
 // LimitShm gives the node an empty /dev/shm of the given size ("24m"), before anything runs in it. It is no remount: as an

@@ -20,7 +20,7 @@ type kvCluster struct {
 func newKVCluster(t *testing.T, o Options, durable string) kvCluster {
 	kv := BuildGo(t, "libcorosync-go/component/example/kv")
 	o.Daemon, o.TokenMS = GoDaemon(t), 500
-	o.Totem = append(o.Totem, KV{"token_coefficient", "0"})
+	o.Totem = append(o.Totem, KV{Key: "token_coefficient", Value: "0"})
 	o.Tail = fmt.Sprintf("service {\n\tname: kv\n\tprogram: %s\n\tdurable: %s\n}\n", kv, durable)
 	c := kvCluster{New(t, o), kv, BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
 	c.Start()
@@ -137,7 +137,7 @@ func testEmptyMajority(t *testing.T) {
 }
 
 func testTwoNodeDivergence(t *testing.T) {
-	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{"two_node", "1"}}}, "no")
+	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{Key: "two_node", Value: "1"}}}, "no")
 	c.set("common", 1, 2)
 	c.Partition([]int{1}, []int{2})
 	c.waitMembers(1, 1)
@@ -202,7 +202,7 @@ func testDiskFaults(t *testing.T) {
 
 // The only holder is stopped while another node is still receiving the state.
 func TestHandOverLastCopy(t *testing.T) {
-	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{"two_node", "1"}}}, "no")
+	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{Key: "two_node", Value: "1"}}}, "no")
 	c.Node(2).Exec(c.cfgtool, "--unload", "kv")
 	c.Node(1).Exec("sh", "-ec", `v=$(printf %0120000d 0); for i in $(seq 150); do $0 set $i $v; done`, c.kv)
 	c.set("last copy", 1)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -15,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab"
 )
 
 // Proc is a process inside a node, started by [Node.Spawn] or [Node.Start].
@@ -39,26 +40,26 @@ func (n *Node) spawn(name, log string, stdin *os.File, env []string, argv ...str
 		return nil, err
 	}
 	defer f.Close()
-	cmd := exec.Command("nsenter", n.enterArgs(argv)...)
+	cmd := n.Command(argv...)
 	cmd.Stdout, cmd.Stderr = f, f
 	if stdin != nil {
 		cmd.Stdin = stdin
 	}
-	cmd.Env = append(nodeEnv(), env...)
+	cmd.Env = append(cmd.Env, env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
 	p := &Proc{Name: name, Log: log, node: n, cmd: cmd, done: make(chan struct{})}
 	if name == daemonName && n.Daemon.Name != "c" {
-		p.pidFile = fmt.Sprintf("/proc/%d/root/run/corosync.pid", n.init.Process.Pid)
+		p.pidFile = fmt.Sprintf("/proc/%d/root/run/corosync.pid", n.InitPID())
 	}
 	// nsenter forks to enter the pid namespace; the child may not be there yet.
 	deadline := time.Now().Add(5 * time.Second)
 	for p.pid == 0 && time.Now().Before(deadline) {
 		p.pid = onlyChild(cmd.Process.Pid)
 		if p.pid == 0 {
-			if zombie(cmd.Process.Pid) {
+			if lab.Exited(cmd.Process.Pid) {
 				break
 			}
 			time.Sleep(time.Millisecond)
@@ -84,60 +85,6 @@ func onlyChild(pid int) int {
 	}
 	c, _ := strconv.Atoi(f[0])
 	return c
-}
-
-func zombie(pid int) bool {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return true
-	}
-	s := string(b)
-	i := strings.LastIndexByte(s, ')')
-	return i < 0 || len(s) < i+3 || s[i+2] == 'Z'
-}
-
-// reapOrphans collects programs that ended in a node after the nsenter that had started them: they become children of this
-// process, which is process 1 of its own namespace, and nobody waits for them.
-func (c *Cluster) reapOrphans() {
-	tasks, err := filepath.Glob("/proc/self/task/*/children")
-	if err != nil {
-		return
-	}
-	for _, t := range tasks {
-		b, err := os.ReadFile(t)
-		if err != nil {
-			continue // the thread has ended
-		}
-		for _, f := range strings.Fields(string(b)) {
-			pid, err := strconv.Atoi(f)
-			if err == nil && zombie(pid) && nested(pid) && !c.isInit(pid) {
-				_, _ = unix.Wait4(pid, nil, unix.WNOHANG, nil)
-			}
-		}
-	}
-}
-
-// nested says that a process is in a pid namespace below this one.
-func nested(pid int) bool {
-	depth := func(pid string) int {
-		b, err := os.ReadFile("/proc/" + pid + "/status")
-		if err != nil {
-			return 0
-		}
-		_, ids, _ := strings.Cut(string(b), "\nNSpid:")
-		ids, _, _ = strings.Cut(ids, "\n")
-		return len(strings.Fields(ids))
-	}
-	return depth(strconv.Itoa(pid)) > depth("self")
-}
-
-func (c *Cluster) isInit(pid int) bool {
-	for _, n := range c.Nodes {
-		if init := n.init; init != nil && init.Process.Pid == pid {
-			return true
-		}
-	}
-	return false
 }
 
 // PID is the program's process id in the hub's pid namespace. After a live upgrade it is that of the new daemon.
@@ -221,19 +168,4 @@ func (p *Proc) kill() {
 func (p *Proc) Output() string {
 	b, _ := os.ReadFile(p.Log) // an absent file is no output
 	return string(b)
-}
-
-// nodeEnv is the environment inside nodes: what the tests run under, without
-// what ties a program to the outside.
-func nodeEnv() []string {
-	var out []string
-	for _, kv := range os.Environ() {
-		k, _, _ := strings.Cut(kv, "=")
-		switch k {
-		case "NOTIFY_SOCKET", "LISTEN_FDS", "LISTEN_PID", "XDG_RUNTIME_DIR", stageEnv, specEnv:
-		default:
-			out = append(out, kv)
-		}
-	}
-	return out
 }

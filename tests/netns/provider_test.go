@@ -19,7 +19,7 @@ func TestQuorumProvider(t *testing.T) {
 	arbiter := BuildGo(t, "libcorosync-go/component/example/arbiter")
 	shared := t.TempDir()
 	c := New(t, Options{
-		Nodes: 3, Daemon: GoDaemon(t), Quorum: []KV{{"provider", "arbiter"}},
+		Nodes: 3, Daemon: GoDaemon(t), Quorum: []KV{{Key: "provider", Value: "arbiter"}},
 		Tail: fmt.Sprintf("service {\n\tname: arbiter\n\tprogram: %s\n}\narbiter {\n\tdirectory: %s\n}\n", arbiter, shared),
 	})
 	c.Start()
@@ -225,7 +225,7 @@ func TestQuorumProviderOfManual(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := New(t, Options{
-		Nodes: 2, Daemon: GoDaemon(t), Quorum: []KV{{"provider", "node1"}}, Tail: "service {\n\tname: node1\n\tprogram: " + program + "\n}\n",
+		Nodes: 2, Daemon: GoDaemon(t), Quorum: []KV{{Key: "provider", Value: "node1"}}, Tail: "service {\n\tname: node1\n\tprogram: " + program + "\n}\n",
 	})
 	c.Start()
 	c.WaitQuorate(patience, true)

@@ -78,7 +78,7 @@ func TestRefresh(t *testing.T) {
 
 func TestReplaceIgnoresPendingEdits(t *testing.T) {
 	o := newOperator(t, 1, GoDaemon(t).Path)
-	o.Opt.Totem = []KV{{"crypto_cipher", "aes256"}, {"crypto_hash", "sha256"}}
+	o.Opt.Totem = []KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}}
 	o.edit()
 	o.writeEtc("authkey", strings.Repeat("a", 256))
 	o.UpAndFormed(patience)

@@ -27,8 +27,8 @@ func realTimeCluster(t *testing.T, nodes int) *Cluster {
 		t.Skipf("skip: no real-time priority: %s", out)
 	}
 	return New(t, Options{
-		Nodes: nodes, Daemon: GoDaemon(t), Transport: Knet, System: []KV{{"sched_rr", "yes"}},
-		Totem: []KV{{"crypto_cipher", "aes256"}, {"crypto_hash", "sha256"}, {"key", strings.Repeat("k", 256)}},
+		Nodes: nodes, Daemon: GoDaemon(t), Transport: Knet, System: []KV{{Key: "sched_rr", Value: "yes"}},
+		Totem: []KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 256)}},
 	})
 }
 

@@ -32,7 +32,7 @@ func Install(t testing.TB, dir string, executables ...string) {
 // There are two during a replacement.
 func (n *Node) ServicePIDs(name string) []int {
 	n.c.t.Helper()
-	namespace, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/pid", n.init.Process.Pid))
+	namespace, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/pid", n.InitPID()))
 	if err != nil {
 		n.c.t.Fatal(err)
 	}

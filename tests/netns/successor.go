@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab"
 )
 
 const (
 	// daemonName is the name of the Proc that follows the daemon through live upgrades.
 	daemonName = "daemon"
-	// exitsFile is where a node's init records the process ID and wait status of each orphan.
-	exitsFile = "exits"
 
 	successorTimeout = 10 * time.Second
 )
@@ -77,7 +77,7 @@ func (n *Node) waitOrphan(pid int) syscall.WaitStatus {
 		time.Sleep(10 * time.Millisecond)
 	}
 	for end := time.Now().Add(2 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		exits, _ := os.ReadFile(filepath.Join(n.dir, exitsFile))
+		exits, _ := os.ReadFile(filepath.Join(n.dir, lab.ExitsFile))
 		_, record, _ := strings.Cut("\n"+string(exits), "\n"+inner+" ")
 		var status syscall.WaitStatus
 		if _, err := fmt.Sscan(record, &status); err == nil {

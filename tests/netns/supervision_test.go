@@ -79,7 +79,7 @@ func TestHungServiceIsRestarted(t *testing.T) {
 func TestShutdownWaitsForService(t *testing.T) {
 	t.Parallel()
 	l := newSupervisionLab(t, Options{
-		Quorum: []KV{{"provider", "arbiter"}},
+		Quorum: []KV{{Key: "provider", Value: "arbiter"}},
 		Tail: fmt.Sprintf("service {\n\tname: arbiter\n\tprogram: %s\n}\narbiter {\n\tdirectory: %s\n}\n",
 			BuildGo(t, "libcorosync-go/component/example/arbiter"), t.TempDir()),
 	})

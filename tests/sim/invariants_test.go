@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // withField returns a hand-over state in which one field, given as "part.field.field", has another value.

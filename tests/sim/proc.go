@@ -14,7 +14,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/engine/wd"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop/simloop"
@@ -23,6 +22,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/tests/history"
 )
 

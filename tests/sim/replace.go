@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/node"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // NewReplacedPlan is a plan of NewPlan in which new daemons take the place of running ones all the time.

@@ -1,6 +1,3 @@
-// Command corosync is the daemon: options, daemonizing, privileges of the
-// process, signals and exit codes. The daemon itself is put together by
-// daemon/node.
-//
-// It answers to exec/main.c.
+// Command corosync is the daemon. It parses the command line and calls daemon/internal/server, or runs one of the daemon's
+// helper processes. See corosync(8).
 package main

@@ -3,8 +3,8 @@ package cfg
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand saves who follows a shutdown, or restores it.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 

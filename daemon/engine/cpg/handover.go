@@ -3,8 +3,8 @@ package cpg
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
 )
 

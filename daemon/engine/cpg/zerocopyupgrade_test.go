@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // A buffer is transferred by the descriptor that was kept, and is released completely afterwards.

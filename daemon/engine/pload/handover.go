@@ -1,8 +1,8 @@
 package pload
 
 import (
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand refuses while a load runs.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/service/servicetest"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -3,8 +3,8 @@ package quorum
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand saves the lists of members and who follows them, or restores them.

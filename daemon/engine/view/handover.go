@@ -1,8 +1,8 @@
 package view
 
 import (
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand passes the rings on. A client whose answers are lost asks again.

@@ -3,9 +3,9 @@ package votequorum
 import (
 	"fmt"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand saves votes, modes and clients, or restores them.

@@ -3,8 +3,8 @@ package wd
 import (
 	"errors"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand passes the open device on: only one process can have it, and closing it would disarm the watchdog or restart the machine.

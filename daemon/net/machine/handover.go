@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/net"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand passes the open sockets on, with all that waits in them. [Network.Listen] gives out those that were received, until

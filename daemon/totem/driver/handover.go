@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // ErrHandover says that a part of totem cannot be handed over.

@@ -1,6 +1,6 @@
 package pg
 
-import "github.com/corosync-go/corosync/daemon/handover"
+import "github.com/corosync-go/corosync/lcr/handover"
 
 // Hand saves the layer with all that waits in it, or restores it in place of a new one.
 func (p *PG) Hand(s *handover.State) {

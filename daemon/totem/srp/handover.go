@@ -2,7 +2,7 @@ package srp
 
 import (
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // savedMachine is the machine in the hand-over format.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // The simulation runs the machines of a cluster on a network that loses, delays, duplicates and reorders frames, in virtual

@@ -4,10 +4,10 @@ import (
 	"net/netip"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/net"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // MaxDatagram is the largest frame, in bytes, that a transport must be able to receive.

@@ -6,12 +6,12 @@ import (
 	"math"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/knet"
 	"github.com/corosync-go/corosync/daemon/knet/liveness"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // defaultPort is that of link 0; each further link has the next one.

@@ -1,8 +1,8 @@
 package onelink
 
 import (
-	"github.com/corosync-go/corosync/daemon/handover"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
+	"github.com/corosync-go/corosync/lcr/handover"
 )
 
 // Hand implements transport.Hander. The sockets are passed on by the network.

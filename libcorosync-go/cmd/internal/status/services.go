@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/saf/pack"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 )
 
 // Services is what programs keep in the SA Forum services. All nodes with a service have the same, so one is asked.

@@ -1,0 +1,112 @@
+package health
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/sched"
+)
+
+// finding is something that this node finds at home and that will hurt. corosync -t prints it, and
+// corosync-status shows that of all nodes. corosync-status(8) lists the ids.
+type finding struct{ id, what, why, do string }
+
+func (f finding) String() string { return f.what + ". " + f.why + " " + f.do }
+
+// keyFindings is followed by the id. The value has what, why and what to do, with bars between.
+const keyFindings = "runtime.findings."
+
+func publish(list []finding, db *icmap.Map) {
+	for _, f := range list {
+		_ = db.SetString(keyFindings+f.id, f.what+" | "+f.why+" | "+f.do) // without it the daemon works as well
+	}
+}
+
+// examine looks at the configuration. root is the root directory.
+func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
+	var list []finding
+	if timeout, file := watchdog(root); timeout != 0 && cfg.Totem.Notice() >= timeout {
+		list = append(list, finding{"watchdog-short",
+			fmt.Sprintf("failure detection takes up to %v, but the sbd watchdog timeout is only %v", cfg.Totem.Notice(), timeout),
+			"A single node failure can make sbd reset all surviving nodes.",
+			"Raise SBD_WATCHDOG_TIMEOUT in " + file + ", or lower totem.token, totem.token_coefficient or totem.consensus."})
+	}
+	links := 0
+	for i := range cfg.Links {
+		if cfg.Links[i].Configured {
+			links++
+		}
+	}
+	if links == 1 && len(cfg.Nodes) > 1 {
+		list = append(list, finding{"one-link", "the cluster has no redundant link", "A single link or switch failure can partition the cluster.",
+			"Add a second network as ring1_addr of each node in corosync.conf."})
+	}
+	if votes := votesOf(cfg, db); votes > 0 && votes%2 == 0 && cfg.Quorum.Device == "" && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
+		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has an even number of votes (%d) and no tie-breaker", votes),
+			"After an even split, neither partition is quorate.",
+			"Add a quorum device (corosync-qdevice), or set auto_tie_breaker, or set two_node in a two-node cluster."})
+	}
+	return list
+}
+
+// votesOf is the sum of the votes in the nodelist; 0 if no votes are counted.
+func votesOf(cfg *config.Config, db *icmap.Map) (sum uint32) {
+	if cfg.Quorum.Provider != config.Votequorum {
+		return 0
+	}
+	for i := range cfg.Nodes {
+		votes, err := db.GetUint32(fmt.Sprintf("nodelist.node.%d.quorum_votes", i))
+		if err != nil {
+			votes = 1
+		}
+		sum += votes
+	}
+	return sum
+}
+
+func anyOn(db *icmap.Map, keys ...string) bool {
+	for _, key := range keys {
+		if v, err := db.GetUint8(key); err == nil && v != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// slowWrite is the time for a small file that a disk in good order never needs.
+const slowWrite = 200 * time.Millisecond
+
+// examineDisk writes a small file into the state directory, as the daemon does before each new ring. It may take long.
+func examineDisk(dir string) []finding {
+	began := time.Now()
+	f, err := os.CreateTemp(dir, ".speed")
+	if err != nil {
+		return nil // the daemon itself says so
+	}
+	defer os.Remove(f.Name())
+	defer f.Close()
+	if _, err := f.Write(make([]byte, 8)); err != nil || unix.Fsync(int(f.Fd())) != nil {
+		return nil
+	}
+	took := time.Since(began)
+	if took < slowWrite {
+		return nil
+	}
+	return []finding{{"slow-disk", fmt.Sprintf("a synchronous write to %s took %v", filepath.Clean(dir), took.Round(time.Millisecond)),
+		"Every membership change waits for the ring id to be written there.", "Move the state directory to a faster disk with system.state_dir, or reduce other I/O on this disk."}}
+}
+
+// examinePriority says that the daemon has to wait for other programs.
+func examinePriority(cfg *config.Config) []finding {
+	if !cfg.System.SchedRR || sched.Current() != sched.Normal {
+		return nil
+	}
+	return []finding{{"no-realtime", "the daemon is running without real-time priority", "Under CPU load, the other nodes may declare this node failed.",
+		"Start the daemon as root. If its cgroup denies real-time scheduling, see system.move_to_root_cgroup in corosync.conf(5)."}}
+}

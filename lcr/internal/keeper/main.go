@@ -1,0 +1,151 @@
+package keeper
+
+import (
+	"fmt"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+)
+
+const (
+	// processName is the argv[0] under which this executable is a keeper. Its arguments are a name, and optionally the path
+	// and argv of the command.
+	processName = "corosync-amf-keeper"
+	// envPrefix marks the command's variables, so that those such as GODEBUG or LD_PRELOAD do not affect the keeper.
+	envPrefix = "COMPONENT_"
+	socketFD  = 3
+
+	// The interval between rounds of killing doubles from minRound to maxRound.
+	minRound = time.Millisecond
+	maxRound = 100 * time.Millisecond
+)
+
+// init is the keeper's side. It runs on the main thread, whose exit triggers the command's parent-death signal.
+func init() {
+	if len(os.Args) < 2 || os.Args[0] != processName {
+		return
+	}
+	if err := keep(os.Args[2:]); err != nil {
+		fmt.Fprintf(os.Stderr, "%s %s: %v\n", processName, os.Args[1], err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// tree is the state of the keeper process.
+type tree struct {
+	deadline time.Duration
+	adopted  []process
+}
+
+func keep(command []string) error {
+	unix.CloseOnExec(socketFD)
+	// systemd signals every process of the unit. Ignoring the signals instead would be inherited by the command.
+	signal.Notify(make(chan os.Signal, 1), unix.SIGTERM, unix.SIGINT, unix.SIGHUP)
+	if err := unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); err != nil {
+		return os.NewSyscallError("prctl", err)
+	}
+	timer, err := unix.TimerfdCreate(unix.CLOCK_BOOTTIME, unix.TFD_CLOEXEC)
+	if err != nil {
+		return os.NewSyscallError("timerfd_create", err)
+	}
+	var t tree
+	pid := 0
+	alive := t.update()
+	if alive && len(command) > 0 {
+		if pid, err = start(command[0], command[1:]); err != nil {
+			return err
+		}
+	}
+	childless := make(chan struct{})
+	go func() {
+		reap(pid)
+		close(childless)
+	}()
+	for alive && t.await(timer) {
+		alive = t.update()
+	}
+	t.kill(childless)
+	return nil
+}
+
+func start(path string, argv []string) (pid int, err error) {
+	env := os.Environ()
+	for i := range env {
+		env[i] = strings.TrimPrefix(env[i], envPrefix)
+	}
+	pid, err = syscall.ForkExec(path, argv, &syscall.ProcAttr{
+		Env: env, Files: []uintptr{0, 1, 2}, Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: unix.SIGKILL},
+	})
+	if err == nil {
+		_ = message{msgStarted, int64(pid), -1}.send(socketFD) // a service that is gone is noticed by update
+	}
+	return pid, err
+}
+
+// reap returns when there is no child, and therefore no descendant.
+func reap(command int) {
+	for {
+		var status unix.WaitStatus
+		pid, err := unix.Wait4(-1, &status, unix.WALL, nil)
+		if err == unix.ECHILD {
+			return
+		}
+		if err != nil || pid != command {
+			continue
+		}
+		if command = 0; status != 0 {
+			_ = message{msgFailed, int64(max(status.ExitStatus(), int(status.Signal()))), -1}.send(socketFD)
+		}
+	}
+}
+
+// update reads the pending messages, and reports whether the processes may continue.
+func (t *tree) update() bool {
+	for {
+		m, err := receive(socketFD)
+		switch {
+		case err != nil:
+			return err == unix.EAGAIN && hostio.LeaseNow() < t.deadline
+		case m.kind == msgDeadline:
+			t.deadline = time.Duration(m.value)
+		case m.kind == msgAdopt && m.fd >= 0:
+			t.adopted = append(t.adopted, process{int(m.value), m.fd})
+		}
+	}
+}
+
+// await waits for a message or the deadline. It returns false if it cannot.
+func (t *tree) await(timer int) bool {
+	at := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(min(t.deadline, hostio.LeaseNow()+time.Hour)))} // fits a 32-bit time_t
+	if unix.TimerfdSettime(timer, unix.TFD_TIMER_ABSTIME, &at, nil) != nil {
+		return false
+	}
+	_, err := unix.Poll([]unix.PollFd{{Fd: socketFD, Events: unix.POLLIN}, {Fd: int32(timer), Events: unix.POLLIN}}, -1)
+	return err == nil || err == unix.EINTR
+}
+
+// kill repeats until no child is left, because a process may fork while it is being killed.
+func (t *tree) kill(childless <-chan struct{}) {
+	var dying []process
+	for _, p := range t.adopted {
+		dying = append(dying, p.killTree()...)
+	}
+	for round := minRound; ; round = min(2*round, maxRound) {
+		for _, p := range killChildren(os.Getpid()) {
+			p.close()
+		}
+		select {
+		case <-childless:
+			awaitAll(dying)
+			return
+		case <-time.After(round):
+		}
+	}
+}

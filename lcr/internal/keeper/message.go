@@ -1,0 +1,52 @@
+package keeper
+
+import (
+	"encoding/binary"
+
+	"golang.org/x/sys/unix"
+)
+
+// A message is one of these kinds and a 64-bit value. Both ends are the same executable, so the format may change.
+const (
+	msgDeadline = 'D' // to the keeper: a value of hostio.LeaseNow
+	msgAdopt    = 'A' // to the keeper: a process ID, with its pidfd
+	msgStarted  = 'S' // from the keeper: the process ID of the command
+	msgFailed   = 'F' // from the keeper: the command's exit status or signal, if it is not 0
+
+	messageSize = 9
+)
+
+type message struct {
+	kind  byte
+	value int64
+	fd    int // -1 if there is none
+}
+
+func (m message) send(socket int) error {
+	var rights []byte
+	if m.fd >= 0 {
+		rights = unix.UnixRights(m.fd)
+	}
+	data := binary.NativeEndian.AppendUint64([]byte{m.kind}, uint64(m.value))
+	return unix.Sendmsg(socket, data, rights, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
+}
+
+// receive does not wait. It returns EAGAIN if there is no message, and EPIPE at the end of the stream.
+func receive(socket int) (message, error) {
+	var data [messageSize]byte
+	control := make([]byte, unix.CmsgSpace(4))
+	n, controlSize, _, _, err := unix.Recvmsg(socket, data[:], control, unix.MSG_DONTWAIT|unix.MSG_CMSG_CLOEXEC)
+	if err != nil {
+		return message{}, err
+	}
+	if n != messageSize {
+		return message{}, unix.EPIPE
+	}
+	m := message{data[0], int64(binary.NativeEndian.Uint64(data[1:])), -1}
+	if list, _ := unix.ParseSocketControlMessage(control[:controlSize]); len(list) == 1 {
+		if fds, _ := unix.ParseUnixRights(&list[0]); len(fds) == 1 {
+			m.fd = fds[0]
+		}
+	}
+	return m, nil
+}

@@ -1,0 +1,30 @@
+// Package pluginhost is the entry point of corosync-plugin(8), which runs an SA Forum service or a corosync 1.x plug-in
+// as an out-of-process component.
+package pluginhost
+
+import (
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/corosync-go/corosync/lcr/internal/plugin"
+	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+)
+
+// Main runs the command. It exits the process after an error.
+func Main() {
+	if args := os.Args[1:]; slices.Contains(args, "--help") || slices.Contains(args, "-h") {
+		fmt.Print(help)
+		return
+	}
+	set, err := plugin.FromEnvironment(os.Args[1:])
+	if err == nil {
+		err = plugin.Run(component.Signals(), set)
+	}
+	if err != nil {
+		hostio.ReportError(err)
+		fmt.Fprintln(os.Stderr, "corosync-plugin:", err)
+		os.Exit(1)
+	}
+}

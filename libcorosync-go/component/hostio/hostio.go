@@ -1,0 +1,47 @@
+package hostio
+
+import (
+	"context"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
+)
+
+// WhileStarting retries attempt as long as it fails with cserr.TryAgain, until ctx ends. It returns the last error.
+func WhileStarting(ctx context.Context, attempt func() error) error {
+	return call.WhileStarting(ctx, attempt)
+}
+
+// ReportError tells the supervising daemon why this process exits or has lost clients. A nil error is not reported.
+func ReportError(err error) { notify.Error(err) }
+
+// ReportAbort tells the supervising daemon that this process keeps serving after SIGTERM, because its successor did not
+// take the clients.
+func ReportAbort(err error) { notify.Abort(err) }
+
+// Queue passes messages from code that must not block to a goroutine that sends them.
+type Queue = outbox.Queue
+
+// NewQueue returns an empty queue.
+func NewQueue() *Queue { return outbox.New() }
+
+// Layout of the response to a client's lease poll.
+const (
+	LeaseRemainingAt  = lease.RemainingAt
+	LeaseLimitedAt    = lease.LimitedAt
+	LeaseResponseSize = lease.ResponseSize
+)
+
+// LeaseUnlimited is the deadline with a service that has no leases.
+const LeaseUnlimited = lease.Unlimited
+
+// LeaseNow reads the clock of lease deadlines, CLOCK_BOOTTIME.
+func LeaseNow() time.Duration { return lease.Now() }
+
+// LeaseNext returns the deadline that follows from the result of component.Server.Lease. asked is a time before that call.
+func LeaseNext(previous, asked, remaining time.Duration, limited bool) time.Duration {
+	return lease.Next(previous, asked, remaining, limited)
+}
