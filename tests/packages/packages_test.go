@@ -1,7 +1,6 @@
 package packages
 
 import (
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,11 +33,14 @@ var repository = sync.OnceValues(func() (string, error) {
 	return top + "/dist/apt", nil
 })
 
+// missingTool matches how packaging/packages reports one. Its exit status does not tell, because a failed build can have any.
+var missingTool = regexp.MustCompile(`(?m)^packages: \S+ not found; install`)
+
 // offer makes our packages known to apt in the system, as a repository and nothing more.
 func offer(s *system) {
 	s.t.Helper()
 	dir, err := repository()
-	if exit := new(exec.ExitError); errors.As(err, &exit) && exit.ExitCode() == 2 {
+	if err != nil && missingTool.MatchString(dir) {
 		s.t.Skip(strings.TrimSpace(dir))
 	} else if err != nil {
 		s.t.Fatalf("%v: %s", err, dir)
