@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/corosync-go/corosync/tests/internal/manual"
 )
@@ -17,13 +18,14 @@ echo 'StrictHostKeyChecking accept-new' >/root/.ssh/config`
 
 // offlineApt answers apt's prompts, and limits an update to the manual's repository, because the systems have no network.
 const offlineApt = `apt-get() {
+	[ "$1" != -y ] || shift
 	[ "$1" != update ] || set -- update -o Dir::Etc::sourcelist=sources.list.d/corosync.list -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0
 	DEBIAN_FRONTEND=noninteractive command apt-get -y "$@"
 }
 `
 
-// TestManual follows the manual on fresh systems: installation, a first cluster, a Pacemaker resource, a new key, and a
-// fourth node that joins and leaves. SBD and GFS2 need a kernel of their own; see tests/vm.
+// TestManual follows the manual on fresh systems: installation, a first cluster, a Pacemaker resource, a new key, a
+// fourth node that joins and leaves, an upgrade, and rollbacks to the earlier release and to Debian's package. SBD and GFS2 need a kernel of their own; see tests/vm.
 func TestManual(t *testing.T) {
 	long(t)
 	base(t, "bookworm manual")
@@ -67,5 +69,65 @@ for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
 	page("pacemaker.md").Follow(t, run, "Removing a node")
 	if out := nodes["node1"].run("crm_mon -1"); strings.Contains(out, "node4") || !strings.Contains(out, "Started node") {
 		t.Errorf("want the resource started and node4 gone:\n%s", out)
+	}
+
+	members := []*system{nodes["node1"], nodes["node2"], nodes["node3"]}
+	followUpgrade(t, members)
+	followReturnToDebian(t, members)
+}
+
+// nextRelease builds the apt repository of a release that differs from the working tree in version and commit only.
+func nextRelease(t *testing.T) string {
+	dir := t.TempDir()
+	onHost(t, "bash", "-ec", `cd ../..; git ls-files -coz --exclude-standard | tar c --null --ignore-failed-read -T - | tar x -C "$0"
+export SOURCE_DATE_EPOCH=$(date +%s) COMMIT=next
+cd "$0"; git init -q; nice packaging/packages deb; packaging/packages repo`, dir)
+	return dir + "/dist/apt"
+}
+
+// followUpgrade upgrades the nodes one at a time and rolls them back. The ring, Pacemaker and the resource must not notice.
+func followUpgrade(t *testing.T, nodes []*system) {
+	const state = `set -e; pidof pacemaker-controld; corosync-quorumtool -s | grep 'Ring ID'; crm_resource -r vip --locate
+cibadmin -Q -o status | grep vip_last_0`
+	live := func(s *system, commands, version string) {
+		before := s.run(state)
+		expect(s, s.run(offlineApt+commands), "replaced the daemon without a restart")
+		runsInstalled(s, "corosync")
+		expect(s, s.run("corosync -v; corosync-cmapctl -g runtime.replace.status"), version, "done: process")
+		if after := s.run(state); after != before {
+			t.Fatalf("%s: the cluster was disturbed:\n%s\nbefore:\n%s", s.name, after, before)
+		}
+	}
+	next, first := nextRelease(t), nodes[0].run("corosync -v")
+	version := strings.TrimPrefix(strings.TrimSpace(nodes[0].run("dpkg-query -W -f '${Version}' corosync")), "1:")
+	for _, s := range nodes {
+		s.put("/srv/upload", next)
+		s.run("mv /srv/upload/apt /srv/corosync/apt-2")
+		live(s, documented(t, "Adding the new release")+documented(t, "Live upgrade"), "commit next")
+	}
+	for _, s := range nodes {
+		live(s, "VERSION="+version+documented(t, "apt: to an earlier release"), first)
+	}
+}
+
+// awaitStatus waits until crm_mon prints a line and the resource runs.
+func awaitStatus(s *system, line string) {
+	s.t.Helper()
+	s.await(line, 2*time.Minute, func() bool {
+		out, err := s.try("crm_mon -1")
+		return err == nil && strings.Contains(out, line) && strings.Contains(out, "Started node")
+	})
+}
+
+// followReturnToDebian rolls the nodes back to the C daemon, one at a time.
+func followReturnToDebian(t *testing.T, nodes []*system) {
+	for _, s := range nodes {
+		s.run("crm -w node standby " + s.name)
+		s.run(offlineApt + "VERSION=" + distribution(s) + documented(t, "apt: to the distribution's corosync"))
+		expect(s, s.run("corosync -v"), "'"+theirs)
+		runsInstalled(s, "corosync")
+		awaitStatus(s, "Node "+s.name+": standby")
+		s.run("crm node online " + s.name)
+		awaitStatus(s, "Online: [ node1 node2 node3 ]")
 	}
 }
