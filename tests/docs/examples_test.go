@@ -1,0 +1,49 @@
+//go:build linux
+
+package docs
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/manual"
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// firstClient writes the first code block of a page to a file, and returns its path.
+func firstClient(t *testing.T, page, file string) string {
+	path := filepath.Join(t.TempDir(), file)
+	must(t, os.WriteFile(path, []byte(manual.Read(t, root+"/docs/"+page).Blocks[0].Text), 0o644))
+	return path
+}
+
+func compile(t *testing.T, argv ...string) {
+	t.Helper()
+	if out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", argv, err, out)
+	}
+}
+
+func TestGoExample(t *testing.T) {
+	c := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t)})
+	source := firstClient(t, "go-api.md", "chat.go")
+	compile(t, "go", "build", "-o", source+".bin", source)
+	c.UpAndFormed(time.Minute)
+	client := c.Node(1).Spawn("chat", source+".bin")
+	c.Eventually(time.Minute, func() error {
+		if out := client.Output(); !strings.Contains(out, "node 1: hello\n") {
+			return fmt.Errorf("the example printed %q", out)
+		}
+		return nil
+	})
+}
+
+func TestCExampleCompiles(t *testing.T) {
+	netns.Need(t, "gcc")
+	compile(t, "gcc", "-Wall", "-Werror", "-fsyntax-only", "-I"+root+"/include", firstClient(t, "c-api.md", "chat.c"))
+}
