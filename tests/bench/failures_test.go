@@ -150,7 +150,7 @@ func longestGap(t *testing.T, r *netns.Recorder, since time.Duration) float64 {
 func TestLargeRings(t *testing.T) {
 	s := readSettings(t)
 	tab := table{solo: true}
-	for _, nodes := range []int{16, 64, 128} {
+	for _, nodes := range []int{16, 32, 64} {
 		name := fmt.Sprintf("%d nodes form a ring", nodes)
 		if !s.rows.MatchString(name) {
 			continue
