@@ -255,7 +255,7 @@ func TestWrongModel(t *testing.T) {
 	if out, err := c.Node(1).Try(netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), "--load", "openais_amf"); err == nil {
 		t.Errorf("it is loaded: %s", out)
 	}
-	const want = `/etc/corosync/amf.conf:2: "safAmfNodes" is unknown in safAmfCluster C, allowed are `
+	const want = `/etc/corosync/amf.conf:2: unknown key "safAmfNodes" in safAmfCluster C, want one of: `
 	if out := c.Node(1).Proc().Output(); !strings.Contains(out, want) {
 		t.Errorf("it says %q, want %q", out, want)
 	}

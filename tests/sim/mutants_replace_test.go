@@ -2,7 +2,7 @@ package sim
 
 // replaceMutants lose or spoil a part of what a daemon hands over to the one that takes its place.
 var replaceMutants = []codeMutant{
-	{name: "fields of another release are told by their place", file: "handover/fields.go", plan: "replaced", seeds: 5, edits: []edit{
+	{name: "fields of another release are told by their place", file: "../lcr/handover/fields.go", plan: "replaced", seeds: 5, edits: []edit{
 		{"	return own, nil\n", "	if MUTANT {\n		copy(own, l.written)\n	}\n	return own, nil\n"}}},
 	{name: "messages that wait are not handed over", file: "totem/pg/handover.go", plan: "replaced", seeds: 50, edits: []edit{
 		{"	s.Value(\"pg\", p)\n", "	if !MUTANT {\n		s.Value(\"pg\", p)\n	}\n"}}},
