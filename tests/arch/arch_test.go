@@ -116,13 +116,15 @@ type pkg struct {
 	Imports    []string
 	GoFiles    []string
 	CgoFiles   []string
+
+	TestImports, XTestImports []string
 }
 
 func (p pkg) rel() string { return strings.TrimPrefix(strings.TrimPrefix(p.ImportPath, module), "/") }
 
 func packages(t *testing.T) []pkg {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-e", "-json=ImportPath,Dir,Imports,GoFiles,CgoFiles", module+"/...")
+	cmd := exec.Command("go", "list", "-e", "-json=ImportPath,Dir,Imports,TestImports,XTestImports,GoFiles,CgoFiles", module+"/...")
 	cmd.Env = append(os.Environ(), "GOOS=linux")
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
@@ -191,6 +193,16 @@ func TestImportDirections(t *testing.T) {
 			}
 			if a, b := engine(from), engine(to); a != "" && b != "" && a != b {
 				t.Errorf("%s imports %s: engines never import each other", from, to)
+			}
+		}
+	}
+}
+
+func TestClientTestsDoNotImportTheDaemon(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, imp := range slices.Concat(p.TestImports, p.XTestImports) {
+			if under(p.rel(), "libcorosync-go") && under(imp, module+"/daemon") {
+				t.Errorf("a test of %s imports %s: run a daemon through tests/onenode instead", p.rel(), imp)
 			}
 		}
 	}

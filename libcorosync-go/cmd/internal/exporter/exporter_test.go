@@ -20,9 +20,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/knet"
-	"github.com/corosync-go/corosync/daemon/stats"
-	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tooltest"
@@ -31,6 +28,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
+	"github.com/corosync-go/corosync/tests/statskeys"
 )
 
 // dump reads what corosync-cmapctl has printed.
@@ -144,20 +142,7 @@ func TestPromtool(t *testing.T) {
 // Each key of the statistics map has a metric, or is left out with a reason: those of our daemon
 // and of the C daemon.
 func TestEveryKey(t *testing.T) {
-	r := stats.New()
-	r.Register(stats.PrefixPG, func(o *stats.Out) { stats.PG(o, 0, 0) })
-	r.Register(stats.PrefixSRP, func(o *stats.Out) { stats.SRP(o, &srp.Stats{}, 0) })
-	r.Register(stats.PrefixWindows, func(o *stats.Out) { stats.Windows(o, &srp.Stats{}) })
-	r.Register(stats.PrefixKnet, func(o *stats.Out) {
-		if o.Under("handle.") {
-			o.Fields(knet.HandleStats{})
-		}
-		if o.Under("node1.link0.") {
-			o.Fields(knet.LinkStats{})
-		}
-	})
-	r.ScheduleMiss(time.Now(), time.Second)
-	all := r.Keys("")
+	all := statskeys.All()
 	for key := range dump(t, "../../../../daemon/stats/testdata/knet2.dump") {
 		all = append(all, key)
 	}
