@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -74,7 +72,7 @@ func (f failure) measure(t *testing.T, s settings) (gaps [2]float64) {
 	}
 	var since [2]time.Duration
 	for i, c := range p {
-		since[i] = monotonic(t)
+		since[i] = netns.Now(t)
 		f.inject(c)
 		time.Sleep(500 * time.Millisecond) // keeps the harness's work for one cluster out of the other's recovery
 	}
@@ -101,7 +99,7 @@ func TestLiveUpgrade(t *testing.T) {
 	c.WaitGroup(formTimeout)
 	var gaps []float64
 	for range 4 * s.reps {
-		since := monotonic(t)
+		since := netns.Now(t)
 		c.Node(1).Exec(cfgtool, "--replace")
 		observer.WaitDelivered(probeLoad.Rate/2, formTimeout)
 		gaps = append(gaps, longestGap(t, observer, since))
@@ -112,15 +110,6 @@ func TestLiveUpgrade(t *testing.T) {
 	tab := table{solo: true}
 	tab.addSolo("live upgrade of the daemon", "ms", gaps)
 	tab.report(t, s)
-}
-
-// monotonic reads the clock that recorders use.
-func monotonic(t *testing.T) time.Duration {
-	var now unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
-		t.Fatal(err)
-	}
-	return time.Duration(now.Nano())
 }
 
 // longestGap returns the longest interval between two deliveries that ends after since, in milliseconds.

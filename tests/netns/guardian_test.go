@@ -29,16 +29,6 @@ const (
 	noticedAlways = 3 * time.Second
 )
 
-// monotonic is the clock of a watcher.
-func monotonic(t testing.TB) time.Duration {
-	t.Helper()
-	var now unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
-		t.Fatal(err)
-	}
-	return time.Duration(now.Nano())
-}
-
 // decided waits until a client of the node has been told that the members are ids, after the time since, and returns when that
 // was.
 func (w *Watcher) decided(since, d time.Duration, ids ...uint32) time.Duration {
@@ -117,7 +107,7 @@ func TestDeathNoticed(t *testing.T) {
 					for _, w := range watchers {
 						w.decided(whole, patience, 1, 2, 3)
 					}
-					begin := monotonic(t)
+					begin := Now(t)
 					c.Node(ring.dying).Kill()
 					last := time.Duration(0)
 					for _, w := range watchers {
@@ -128,7 +118,7 @@ func TestDeathNoticed(t *testing.T) {
 					if best = min(best, last); last > noticedAlways {
 						t.Errorf("clients know of the death after %v", last)
 					}
-					whole = monotonic(t)
+					whole = Now(t)
 					c.Start(ring.dying)
 				}
 				if best > noticedWithin {

@@ -9,9 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // transaction is one run of apt. Times are microseconds of the monotonic clock, as in a recording.
@@ -35,9 +34,9 @@ func TestReleaseRoundTrip(t *testing.T) {
 		{"rollback", "VERSION=" + releaseVersion + documented(t, "apt: to an earlier release"), upgradeLive},
 	} {
 		for _, n := range nodes {
-			begin := monotonic(t)
+			begin := netns.Now(t).Microseconds()
 			step.run(n, step.commands)
-			transactions = append(transactions, transaction{step.name + " of " + n.name, begin, monotonic(t)})
+			transactions = append(transactions, transaction{step.name + " of " + n.name, begin, netns.Now(t).Microseconds()})
 			versions := n.run("dpkg-query -W corosync corosync-plugin")
 			if got, want := strings.Count(versions, releaseVersion), map[string]int{"rollback": 2}[step.name]; got != want {
 				t.Fatalf("after the %s:\n%s", step.name, versions)
@@ -189,13 +188,4 @@ func longestGap(recordings []*history.Process, during transaction) time.Duration
 		}
 	}
 	return time.Duration(longest) * time.Microsecond
-}
-
-func monotonic(t *testing.T) int64 {
-	t.Helper()
-	var now unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
-		t.Fatal(err)
-	}
-	return now.Nano() / 1000
 }

@@ -42,7 +42,7 @@ func succeeding() *predecessor {
 	return &predecessor{handover.PacketSocket(fd)}
 }
 
-// takeOver is start for a process that gets a running node.
+// takeOver is Start for a process that gets a running node.
 func takeOver(from *predecessor, foreground bool, stderr io.Writer) (code int) {
 	sys := logsys.New(logsys.Options{Stderr: stderr})
 	refuse := func(err error) int {

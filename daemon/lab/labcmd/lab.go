@@ -152,8 +152,7 @@ func (l *lab) up(r request, say printf) error {
 	if err != nil {
 		return err
 	}
-	opt := cluster.Options{Nodes: r.Up.Nodes, Links: r.Up.Links, Transport: r.Up.Transport, TokenMS: r.Up.TokenMS, Daemons: daemons,
-		Dir: l.place.dir}
+	opt := cluster.Options{Nodes: r.Up.Nodes, Links: r.Up.Links, Transport: r.Up.Transport, TokenMS: r.Up.TokenMS, Dir: l.place.dir}
 	with := ""
 	if opt.Transport == cluster.Knet {
 		opt.Totem = []cluster.KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}}
