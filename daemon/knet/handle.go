@@ -127,7 +127,7 @@ func (h *Handle) Apply(s Settings) error {
 	}
 	h.applyHosts()
 	for _, n := range h.hosts {
-		if now := best(s.Policy.choose(nil, n, 0)); now != 0 && now != n.best {
+		if now := best(s.Policy.preferred(n)); now != 0 && now != n.best {
 			h.changed(n)
 		}
 	}

@@ -169,7 +169,7 @@ func (h *Handle) ended(l *link, why string) {
 // changed follows a host with other links than before.
 func (h *Handle) changed(n *host) {
 	h.routes.stale = true
-	use := h.set.Policy.choose(nil, n, 0)
+	use := h.set.Policy.preferred(n)
 	n.best = best(use)
 	switch {
 	case len(use) == 0:

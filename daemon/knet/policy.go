@@ -28,9 +28,19 @@ func (p Policy) String() string {
 // A round robin takes another link for each batch, not for each message. So the messages of a batch stay in order: since
 // 1.34, libknet loses messages when an older number arrives late.
 func (p Policy) choose(use []*link, host *host, turn int) []*link {
+	return p.among(use, host, turn, host.trust())
+}
+
+// preferred returns the links that carry messages while none is doubted. A doubt ends without notice, so a choice that is
+// stored or logged must not depend on it.
+func (p Policy) preferred(host *host) []*link {
+	return p.among(nil, host, 0, doubted)
+}
+
+// among applies the policy to the working links that have at least the given trust.
+func (p Policy) among(use []*link, host *host, turn int, trust trust) []*link {
 	first := len(use)
 	var best *link
-	trust := host.trust()
 	for _, l := range host.links {
 		switch {
 		case l == nil || !l.live.Up() || l.trust() < trust:
