@@ -1,6 +1,7 @@
 package component
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
@@ -20,6 +21,7 @@ const (
 type scripted struct {
 	*testing.T
 	conn net.Conn
+	in   *bufio.Reader
 }
 
 func acceptScripted(t *testing.T, l *net.UnixListener) scripted {
@@ -31,14 +33,14 @@ func acceptScripted(t *testing.T, l *net.UnixListener) scripted {
 	}
 	t.Cleanup(func() { _ = conn.Close() })
 	_ = conn.SetDeadline(time.Now().Add(scriptTimeout))
-	s := scripted{t, conn}
+	s := scripted{t, conn, bufio.NewReader(conn)}
 	s.expect(kindHello)
 	return s
 }
 
 func (s scripted) expect(want kind) (number uint64, body []byte) {
 	s.Helper()
-	got, number, body, err := readFrame(s.conn)
+	got, number, body, err := readFrame(s.in)
 	if err != nil || got != want {
 		s.Fatalf("frame %d (%v), want %d", got, err, want)
 	}
@@ -92,9 +94,33 @@ func timesOut(t *testing.T, name string, call func(context.Context) error) {
 	}
 }
 
+// cancelChange starts a change and cancels it once its first byte has arrived. A timeout could expire before that.
+func (s scripted) cancelChange(c *Conn, change []byte) {
+	s.Helper()
+	ctx, cancel := context.WithCancel(s.Context())
+	defer cancel()
+	result := make(chan error, 1)
+	go func() {
+		_, err := c.Change(ctx, change)
+		result <- err
+	}()
+	if _, err := s.in.Peek(1); err != nil {
+		s.Fatal(err)
+	}
+	cancel()
+	select {
+	case err := <-result:
+		if !errors.Is(err, context.Canceled) {
+			s.Errorf("cancelled Change: %v", err)
+		}
+	case <-time.After(scriptTimeout):
+		s.Fatal("Change ignores its context")
+	}
+}
+
 func TestCallsEndWhileServiceDoesNotRead(t *testing.T) {
 	c, s, _ := dialScripted(t, Options{})
-	timesOut(t, "partly written Change", func(ctx context.Context) error { _, err := c.Change(ctx, make([]byte, MaxMessage)); return err })
+	s.cancelChange(c, make([]byte, MaxMessage)) // more than the socket holds
 	timesOut(t, "Change", func(ctx context.Context) error { _, err := c.Change(ctx, nil); return err })
 	timesOut(t, "Ask", func(ctx context.Context) error { _, err := c.Ask(ctx, nil); return err })
 	timesOut(t, "Status", func(ctx context.Context) error { _, err := c.Status(ctx); return err })
@@ -122,7 +148,7 @@ func TestCallsEndWhileServiceDoesNotRead(t *testing.T) {
 func TestReplacementOrdersResponsesAndEvents(t *testing.T) {
 	events := make(chan string, 10)
 	c, old, l := dialScripted(t, Options{Event: func(b []byte) { events <- string(b) }})
-	timesOut(t, "Change", func(ctx context.Context) error { _, err := c.Change(ctx, nil); return err })
+	old.cancelChange(c, nil)
 	outstanding, _ := old.expect(kindChange)
 	old.send(kindMoved, 1, "")
 	_ = l.SetDeadline(time.Now().Add(scriptPause))
@@ -137,7 +163,7 @@ func TestReplacementOrdersResponsesAndEvents(t *testing.T) {
 	next.send(kindEvent, 0, "c")
 	next.send(kindHello, 7, "2")
 	next.send(kindEvent, 0, "d")
-	if _, _, _, err := readFrame(old.conn); !errors.Is(err, io.EOF) {
+	if _, _, _, err := readFrame(old.in); !errors.Is(err, io.EOF) {
 		t.Fatalf("the old connection is not half-closed: %v", err)
 	}
 	time.Sleep(scriptPause)
@@ -185,7 +211,7 @@ func TestCloseDuringReplacement(t *testing.T) {
 	}()
 	_ = c.Close()
 	for _, s := range []scripted{old, next} {
-		if _, _, _, err := readFrame(s.conn); !errors.Is(err, io.EOF) {
+		if _, _, _, err := readFrame(s.in); !errors.Is(err, io.EOF) {
 			t.Errorf("a connection stays open: %v", err)
 		}
 	}
