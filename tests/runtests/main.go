@@ -6,8 +6,8 @@
 // Packages whose tests build clusters run after the others and one at a time:
 // their timeouts are those of a real ring, and two cores are soon busy. Within
 // such a package eight tests run at a time, whatever the cores, because they
-// mostly wait for timeouts. After the skipped and the failed tests it names the slowest. The
-// last lines are the go command's own lines per package.
+// mostly wait for timeouts. After the skipped tests it names the slowest. Then come the go command's own lines per package,
+// and last the failed tests with their messages.
 package main
 
 import (
@@ -281,17 +281,17 @@ func (r *result) print() {
 			fmt.Print(l)
 		}
 	}
+	fmt.Printf("%d tests passed, %d skipped, %d failed\n\n", r.passed, n, len(r.failed))
+	for _, l := range r.lines {
+		if !strings.Contains(l, "[no test files]") && !strings.HasPrefix(l, costLine) {
+			fmt.Print(l)
+		}
+	}
 	// Failures come last: who has only the end of a long output has them.
 	for _, f := range r.failed {
 		fmt.Printf("failed:  %s\n", f)
 		for _, l := range r.said[f] {
 			fmt.Println("     ", l)
-		}
-	}
-	fmt.Printf("%d tests passed, %d skipped, %d failed\n\n", r.passed, n, len(r.failed))
-	for _, l := range r.lines {
-		if !strings.Contains(l, "[no test files]") && !strings.HasPrefix(l, costLine) {
-			fmt.Print(l)
 		}
 	}
 }
