@@ -157,11 +157,12 @@ func TestEvents(t *testing.T) {
 	send(cmap.Stats, 1, del, "stats.ipcs.service0.78.0x1b.procname", ipcmsg.CmapValue{}, text("was"))
 	// Trackers 3 and 4 are those of the links that were there; 5 is of one that comes.
 	send(cmap.Stats, 3, mod, "stats.knet.node2.link0.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{})
-	send(cmap.Stats, 4, mod, "stats.knet.node3.link1.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{})
 	send(cmap.Stats, 2, add, "stats.knet.node2.link1.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{})
 	send(cmap.Stats, 5, mod, "stats.knet.node2.link1.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{}) // not there any more
 	send(cmap.Stats, 2, del, "stats.knet.node2.link0.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{})
 	send(cmap.Stats, 3, mod, "stats.knet.node2.link0.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{}) // of a deleted tracker
+	// The last event is one that is logged, so that the daemon dies only after all have been handled.
+	send(cmap.Stats, 4, mod, "stats.knet.node3.link1.connected", ipcmsg.CmapValue{}, ipcmsg.CmapValue{})
 	wait(11)
 	d.DieMap(cmap.Stats)
 	r := <-end
