@@ -256,13 +256,15 @@ pid=$(cat /run/corosync.pid); echo alive $(kill -0 $pid; echo $?) $(cat /proc/$p
 "$0" -c "$1" 2>/dev/null; echo second $?
 "$0" -f -c "$1" 2>/dev/null; echo foreground $?
 kill -HUP $pid; kill -USR2 $pid
+# Signals are not ordered, so TERM could overtake HUP.
+for i in $(seq 100); do grep -q 'Config reload requested' "$2" && break; sleep 0.1; done
 kill -TERM $pid
 for i in $(seq 100); do kill -0 $pid 2>/dev/null || break; sleep 0.1; done
 echo lock $(ls /run/corosync.pid 2>/dev/null | wc -l)
 cd /run; "$0" -c "$1" -l own.pid; echo named $? $(cat /proc/$(cat /run/own.pid)/comm) $(ls /run/corosync.pid 2>/dev/null | wc -l)
 kill -TERM $(cat /run/own.pid)
 `
-	out, stderr, code := execute(t, append(os.Environ(), asDaemon+"=1"), "unshare", "-n", "-m", "--propagation", "private", "sh", "-c", script, os.Args[0], conf)
+	out, stderr, code := execute(t, append(os.Environ(), asDaemon+"=1"), "unshare", "-n", "-m", "--propagation", "private", "sh", "-c", script, os.Args[0], conf, logfile)
 	if code == 77 {
 		t.Skipf("namespaces are restricted here: %s", stderr)
 	}
