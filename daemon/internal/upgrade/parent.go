@@ -108,7 +108,11 @@ func (p *parent) awaitSuccessor(status unix.WaitStatus) bool {
 func (p *parent) findSuccessor() bool {
 	text, _ := os.ReadFile(p.pidFile)
 	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
-	if err != nil || pid == p.daemon || !isChild(pid) {
+	if err != nil || pid == p.daemon {
+		return false
+	}
+	// The successor is the old daemon's child until that has finished exiting, and ours afterwards. Check in that order.
+	if inspect(pid).parent != p.daemon && !isChild(pid) {
 		return false
 	}
 	p.daemon = pid
