@@ -225,7 +225,8 @@ func said(lines []string) []string {
 			keep = false
 		case at:
 			_, rest, _ = strings.Cut(rest, ": ")
-			keep = !echo.MatchString(rest) && !strings.HasSuffix(rest, " ends:")
+			timedOut := strings.Contains(rest, " not within ") // a failure, but it begins with the time too
+			keep = timedOut || !echo.MatchString(rest) && !strings.HasSuffix(rest, " ends:")
 		}
 		if keep {
 			out = append(out, text)

@@ -15,6 +15,7 @@ func TestSaid(t *testing.T) {
 		"        + two\n",
 		"    cluster.go:258: n1 log/corosync/corosync.log ends:\n",
 		"        Nov 20 16:21:07.436 [12] n1 corosync info\n",
+		"    knet_test.go:202:  21.901 not within 10s: no ring\n",
 		"    cluster.go:248: logs saved\n",
 		"--- FAIL: TestX (1.00s)\n",
 	})
@@ -22,6 +23,7 @@ func TestSaid(t *testing.T) {
 		"    differential_test.go:398: after \"start\":",
 		"        - one",
 		"        + two",
+		"    knet_test.go:202:  21.901 not within 10s: no ring",
 		"    cluster.go:248: logs saved",
 	}
 	if !slices.Equal(got, want) {
