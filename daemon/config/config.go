@@ -311,8 +311,6 @@ const (
 	minHoldMs    = 14 // minTimeoutMs * 0.8 - tickMs
 	// minSilenceMs is there for who writes seconds.
 	minSilenceMs = 1000
-	// minPingTimeoutMs is how often libknet looks at its links.
-	minPingTimeoutMs = 200
 )
 
 // clampMs truncates as a C cast to int does where that is defined, and keeps

@@ -228,20 +228,11 @@ func TestPlaceOfError(t *testing.T) {
 	}
 }
 
-// A ping timeout that C nodes do not start with, at start and at a reload.
+// Upstream with libknet 1.25 starts with any ping timeout.
 func TestPingTimeout(t *testing.T) {
-	const want = "parse error in config: The knet_ping_timeout parameter (199 ms) for interface 0 may not be less than (200 ms)." +
-		" (/etc/corosync/corosync.conf:4, totem.interface.0.knet_ping_timeout)"
-	if _, _, err := load(t, withNodes(1, "interface {\nknet_ping_timeout: 199\n}")); err == nil || err.Error() != want {
-		t.Error(err)
-	}
-	for _, good := range []string{"knet_ping_timeout: 200", "knet_ping_timeout: 0", "knet_ping_interval: 50"} {
-		if _, _, err := load(t, withNodes(1, "interface {\n"+good+"\n}")); err != nil {
-			t.Errorf("%s: %v", good, err)
-		}
-	}
-	if _, _, err := load(t, withNodes(1, "transport: udpu\ninterface {\nknet_ping_timeout: 1\n}")); err != nil {
-		t.Errorf("udpu: %v", err)
+	_, c, err := load(t, withNodes(1, "interface {\nknet_ping_interval: 50\nknet_ping_timeout: 100\n}"))
+	if err != nil || c.Links[0].PingTimeoutMs != 100 {
+		t.Error(c, err)
 	}
 }
 

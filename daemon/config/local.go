@@ -106,7 +106,7 @@ func searchLocal(m *icmap.Map, env Env) (int, bool) {
 			continue
 		}
 		list := []netip.Addr{}
-		if a, err := netip.ParseAddr(s); err == nil {
+		if a, ok := ParseAddr(s); ok {
 			list = append(list, a)
 		} else if list, err = env.Resolve(s); err != nil {
 			continue

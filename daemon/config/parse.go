@@ -110,6 +110,7 @@ func parse(file string, text []byte) (*section, Errors) {
 		errs.add(Pos{file, n}, "%s", msg)
 		return root, errs
 	}
+	text = bytes.TrimPrefix(text, []byte("\ufeff")) // a byte-order mark
 	for len(text) > 0 {
 		n++
 		line, rest, terminated := bytes.Cut(text, []byte{'\n'})

@@ -285,9 +285,10 @@ var Schema = []Key{
 		Interval between heartbeats (pings) on the link. A lower value brings a recovered link back sooner and adds
 		traffic. Set it together with knet_ping_timeout, and well below it. Upstream nodes send at most one ping every
 		200 ms.`},
-	{Name: "totem.interface.N.knet_ping_timeout", Type: u32, Default: "token / knet_pong_count", Unit: "ms", Range: "200..", Help: `
+	{Name: "totem.interface.N.knet_ping_timeout", Type: u32, Default: "token / knet_pong_count", Unit: "ms", Help: `
 		Time without a ping response after which the link is marked down. A lower value fails over sooner, and can make
-		a congested link flap. Keep it well below token, so that failover to another link precedes a membership change.`},
+		a congested link flap. Keep it well below token, so that failover to another link precedes a membership change.
+		Upstream with libknet 1.27 or later refuses values below 200.`},
 	{Name: "totem.interface.N.knet_ping_precision", Type: u32, Default: "2048", Help: `
 		Number of samples in the moving average of the link's latency, which is reported in the statistics and extends
 		the ping timeout. Lower it to follow changes faster, at the cost of a noisier value.`},
@@ -421,7 +422,7 @@ var Schema = []Key{
 		Whether to log to the file that logfile names. Enable it for a complete log with millisecond timestamps; the
 		file then needs rotation.`},
 	{Name: "logging.logfile", Type: str, Help: `
-		Path of the log file, a regular file or a device. The daemon makes it readable by root and its group only, and
+		Path of the log file: a regular file, a device, or a pipe that has a reader. The daemon makes it readable by root and its group only, and
 		only root may change this key through cmap. After rotating the file, run corosync-cfgtool -L.`},
 	{Name: "logging.logfile_priority", Type: str, Default: "info", Help: `
 		Least severe level that is written to the log file and to standard error: emerg, alert, crit, err, warning,

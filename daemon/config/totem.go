@@ -191,10 +191,10 @@ func (c *Crypto) read(m *icmap.Map, env Env) error {
 // ip_version wants (totemip_parse).
 func resolve(env Env, name, ipVersion string) (netip.Addr, bool) {
 	var list []netip.Addr
-	if a, err := netip.ParseAddr(name); err == nil {
+	if a, ok := ParseAddr(name); ok {
 		list = []netip.Addr{a.Unmap()}
-	} else if list, err = lookupHost(env, name, ipVersion); err != nil {
-		return netip.Addr{}, false
+	} else if found, err := lookupHost(env, name, ipVersion); err == nil {
+		list = found
 	}
 	var v4, v6 netip.Addr
 	for _, a := range list {
@@ -329,14 +329,14 @@ func (c *Config) readInterface(m *icmap.Map, n int, reload bool) error {
 		if s, err := m.GetString(key("bindnetaddr")); err == nil {
 			a, ok := resolve(c.env, s, t.IPVersion)
 			if !ok {
-				return fmt.Errorf("failed to parse bindnet address '%s'%s", s, c.origin.of(key("bindnetaddr")))
+				return c.unresolved("bindnet", s, key("bindnetaddr"))
 			}
 			l.Bind = a
 		}
 		if s, err := m.GetString(key("mcastaddr")); err == nil {
 			a, ok := resolve(c.env, s, t.IPVersion)
 			if !ok {
-				return fmt.Errorf("failed to parse mcast address '%s'%s", s, c.origin.of(key("mcastaddr")))
+				return c.unresolved("mcast", s, key("mcastaddr"))
 			}
 			l.Mcast = a
 		} else if t.Transport == UDP {
@@ -401,7 +401,7 @@ func (c *Config) readInterface(m *icmap.Map, n int, reload bool) error {
 		}
 		a, ok := resolve(c.env, s, t.IPVersion)
 		if !ok {
-			return fmt.Errorf("failed to parse node address '%s'%s", s, c.origin.of(k))
+			return c.unresolved("node", s, k)
 		}
 		l.Members = append(l.Members, Member{Addr: a})
 	}
@@ -519,7 +519,7 @@ func (c *Config) readMembers(m *icmap.Map, local int) error {
 			}
 			a, ok := resolve(c.env, addr, t.IPVersion)
 			if !ok {
-				return fmt.Errorf("failed to parse node address '%s'%s", addr, c.origin.of(k))
+				return c.unresolved("node", addr, k)
 			}
 			l := &c.Links[link]
 			l.Members = append(l.Members, Member{id, a})

@@ -27,7 +27,8 @@ func (c *Config) Validate(m *icmap.Map) error {
 		bad("No interfaces defined")
 	}
 	if !m.Has("nodelist.local_node_pos") {
-		bad("No valid name found for local host")
+		host, _ := c.env.Hostname()
+		bad("No valid name found for local host: no name or ring0_addr in the nodelist matches the host name %q or a local address", host)
 	}
 	for i := range c.Links {
 		l := &c.Links[i]
@@ -122,11 +123,6 @@ func (c *Config) validateLive(m *icmap.Map) []error {
 	}
 	for i := range c.Links {
 		l := &c.Links[i]
-		key := fmt.Sprintf("totem.interface.%d.knet_ping_timeout", i)
-		// libknet refuses it since 1.27, and such a C node does not start. 0 is the default.
-		if n, _ := m.GetUint32(key); l.Configured && c.Totem.Transport == Knet && n > 0 && n < minPingTimeoutMs {
-			bad("The knet_ping_timeout parameter (%d ms) for interface %d may not be less than (%d ms).%s", n, i, minPingTimeoutMs, c.origin.of(key))
-		}
 		for j := 1; l.Configured && j < len(l.Members); j++ {
 			if l.Members[j].Addr.Is4() != l.Members[0].Addr.Is4() {
 				bad("Nodes for link %d have different IP families (compared %s with %s)", i, l.Members[j].Addr, l.Members[0].Addr)

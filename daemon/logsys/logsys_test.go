@@ -395,13 +395,13 @@ func TestLogfileKinds(t *testing.T) {
 	defer l.Close()
 	set := DefaultSettings()
 	set.File = true
-	for _, path := range []string{fifo, read, socket} {
+	for _, path := range []string{fifo, socket} {
 		set.Logfile = path
-		if err := s.Apply(set); err == nil || !strings.Contains(err.Error(), "neither a regular file nor a device") {
+		if err := s.Apply(set); err == nil || !strings.Contains(err.Error(), "a pipe without a reader") {
 			t.Errorf("%s: %v", filepath.Base(path), err)
 		}
 	}
-	for _, path := range []string{os.DevNull, filepath.Join(dir, "log")} {
+	for _, path := range []string{read, os.DevNull, filepath.Join(dir, "log")} {
 		set.Logfile = path
 		if err := s.Apply(set); err != nil {
 			t.Error(err)

@@ -50,29 +50,20 @@ type logfile struct {
 }
 
 // errKind refuses what cannot hold a log.
-var errKind = errors.New("it is neither a regular file nor a device")
+var errKind = errors.New("it is a socket, or a pipe without a reader")
 
-// openLogfile opens a regular file or a device. A FIFO would hold the log up
-// until somebody reads it, so opening does not wait for a reader. Not every
+// openLogfile opens a regular file, a device or a pipe. It does not wait for
+// the reader of a FIFO, because that would block the daemon's start. Not every
 // user may read a new file: the log has the id of the ring, which a frame needs
 // to be believed.
 func openLogfile(path string) (*logfile, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|syscall.O_NONBLOCK|syscall.O_NOCTTY, 0o640)
-	var st os.FileInfo
-	if err == nil {
-		st, err = f.Stat()
-	} else if errors.Is(err, syscall.ENXIO) { // a FIFO without a reader, or a socket
-		if st, _ = os.Stat(path); st != nil && writable(st) {
-			st = nil
+	if errors.Is(err, syscall.ENXIO) { // a FIFO without a reader, or a socket
+		if st, _ := os.Stat(path); st != nil && st.Mode()&os.ModeDevice == 0 {
+			err = errKind
 		}
-	}
-	if st != nil && !writable(st) {
-		err = errKind
 	}
 	if err != nil {
-		if f != nil {
-			_ = f.Close()
-		}
 		var errno syscall.Errno
 		if errors.As(err, &errno) {
 			return nil, fmt.Errorf("Can't open logfile '%s' for reason: %s (%d)", path, errnoText(errno), int(errno))
@@ -81,9 +72,6 @@ func openLogfile(path string) (*logfile, error) {
 	}
 	return &logfile{path, f}, nil
 }
-
-// writable says whether a log may be written to a file of this kind.
-func writable(st os.FileInfo) bool { return st.Mode().IsRegular() || st.Mode()&os.ModeDevice != 0 }
 
 // Write implements io.Writer. A full disk must not end the log, so it returns no error: logrus would print that to stderr,
 // perhaps a terminal that is gone.

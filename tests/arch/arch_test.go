@@ -50,9 +50,11 @@ var layers = []struct {
 	{paths: []string{"daemon/guardian"}},
 	{paths: []string{"daemon/icmap", "daemon/objdb"}, among: true},
 	{paths: []string{"daemon/config"}},
+	{paths: []string{"daemon/internal/conflint", "daemon/internal/confconvert"}},
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
 	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit"}},
+	{paths: []string{"daemon/internal/incident", "daemon/internal/mute"}},
 	{paths: []string{"daemon/service"}, among: true},
 	{paths: []string{"daemon/syncengine", "daemon/stats"}},
 	{paths: []string{"daemon/service/servicetest"}}, // a ring of engines for their tests

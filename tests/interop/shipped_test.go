@@ -101,6 +101,8 @@ func TestShippedConfigurations(t *testing.T) {
 				}
 				if out, err := n.Try(n.Daemon.Path, "-t"); err != nil {
 					t.Fatalf("corosync -t: %v\n%s\n%s", err, out, conf)
+				} else if strings.Contains(out, "corosync.conf:") {
+					t.Errorf("corosync -t warns:\n%s\n%s", out, conf)
 				}
 			}
 			c.Start()

@@ -24,7 +24,7 @@ if [ "${1:-}" != minimal ]; then
     packages+=(
         pacemaker pacemaker-cli-utils resource-agents crmsh
         corosync-qdevice corosync-qnetd corosync-notifyd corosync-vqsim
-        sbd dlm-controld pcs
+        sbd dlm-controld pcs logrotate
         mmdebstrap debhelper dpkg-dev apt-utils
         clang libclang-rt-dev
     )

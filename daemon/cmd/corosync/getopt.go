@@ -13,7 +13,7 @@ type option struct {
 }
 
 // getopt splits args as getopt(3) does for spec. Options may be grouped (-ft), and an argument may follow at once (-cFILE).
-// Words that are no options are skipped, and "--" ends.
+// Words that are no options are returned as operands, and "--" ends.
 //
 // ok is false at the first error. The error is written to w in getopt's words. The options before it are returned.
 //
@@ -28,7 +28,12 @@ func getopt(prog, spec string, args []string, w io.Writer) (opts []option, ok bo
 		if arg == "--help" {
 			return append(opts, option{name: helpOption}), true
 		}
+		if arg == "--convert" {
+			opts = append(opts, option{name: convertOption})
+			continue
+		}
 		if len(arg) < 2 || arg[0] != '-' {
+			opts = append(opts, option{operand, arg})
 			continue
 		}
 		for i := 1; i < len(arg); i++ {

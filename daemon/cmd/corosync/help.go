@@ -2,10 +2,15 @@ package main
 
 import "github.com/corosync-go/corosync/daemon/internal/server"
 
-// helpOption is the name that getopt gives to --help. -h is an invalid option, as in upstream.
-const helpOption = 0
+// The names that getopt gives to what is not a short option. -h is an invalid option, as in upstream.
+const (
+	helpOption = iota
+	convertOption
+	operand
+)
 
 const help = `Usage: corosync [OPTION]...
+  or:  corosync --convert [-c FILE] [[NAME=]ADDRESS[,ADDRESS]...]...
 Run the Corosync Cluster Engine, which provides membership, quorum and totally
 ordered messaging for high-availability clusters.
 
@@ -15,6 +20,9 @@ Options:
   -f           run in the foreground
   -t           test the configuration and exit
   -v           print the version and built-in features, and exit
+      --convert
+               print a configuration of corosync 1 or 2, or with SCTP links,
+               converted for this daemon; the operands become its nodelist
       --help   print this help
 
 See corosync(8) and corosync.conf(5).

@@ -49,8 +49,13 @@ func run(argv []string, stdout, stderr io.Writer) int {
 	var complaint strings.Builder
 	opts, ok := getopt(argv[0], "c:l:ftv", argv[1:], &complaint)
 	args := []string{argv[0]}
+	var operands []string
 	for _, o := range opts {
 		switch o.name {
+		case operand:
+			operands = append(operands, o.value)
+		case convertOption:
+			args = append(args, "--convert")
 		case helpOption:
 			fmt.Fprint(stdout, help)
 			return server.ExitOK
@@ -91,8 +96,13 @@ func run(argv []string, stdout, stderr io.Writer) int {
 			&cli.StringFlag{Name: "l", Value: server.LockPath, Usage: "Corosync pid lock file path."},
 			&cli.BoolFlag{Name: "f", Usage: "Start application in foreground."},
 			&cli.BoolFlag{Name: "t", Usage: "Test configuration and exit."},
+			&cli.BoolFlag{Name: "convert", Usage: "Print the converted configuration and exit."},
 		},
 		Action: func(c *cli.Context) error {
+			if c.Bool("convert") {
+				code = server.Convert(c.String("c"), operands, stdout, stderr)
+				return nil
+			}
 			code = server.Start(server.Settings{Path: c.String("c"), Lock: c.String("l"), Foreground: c.Bool("f"), Test: c.Bool("t")}, stdout, stderr)
 			return nil
 		},

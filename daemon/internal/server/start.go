@@ -42,13 +42,19 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 	if s.Path == "" {
 		s.Path = reader.Path()
 	}
+	file := &rememberedFile{path: s.Path}
+	refuseEarly := func(err error) {
+		for _, line := range append([]string{err.Error()}, file.explainRefusal(nil)...) {
+			_, _ = fmt.Fprintln(stderr, line)
+			sys.Logger("MAIN").Errorf("%s", line)
+		}
+	}
 	var origin config.Origin
 	if err == nil {
-		origin, err = reader.Read(s.Path, config.OS{}, m)
+		origin, err = reader.Read(s.Path, file, m)
 	}
 	if err != nil {
-		_, _ = fmt.Fprintln(stderr, err)
-		sys.Logger("MAIN").Errorf("%s", err)
+		refuseEarly(err)
 		sys.Close(closeWait)
 		return exitMainConfig
 	}
@@ -59,8 +65,7 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 		}
 	}
 	if err != nil {
-		_, _ = fmt.Fprintln(stderr, err)
-		sys.Logger("MAIN").Errorf("%s", err)
+		refuseEarly(err)
 		return leave(sys, exitLogConfig)
 	}
 	log := sys.Logger("MAIN")
@@ -80,6 +85,14 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 			_, _ = fmt.Fprintf(stderr, format+"\n", args...)
 		}
 	}
+	warn := func(lines []string) {
+		for _, line := range lines {
+			log.Warningf("%s", line)
+			if s.Test && (!set.Stderr || set.LogfilePriority < logsys.Warning) {
+				_, _ = fmt.Fprintln(stderr, line)
+			}
+		}
+	}
 	state := config.StateDir(m)
 	if err := os.Chdir(state); err != nil {
 		complain("Cannot chdir to state directory %s. %s", state, errText(err))
@@ -88,6 +101,7 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 	cfg, err := config.Read(m, config.OS{}, origin)
 	if err != nil {
 		complain("%s", err)
+		warn(file.explainRefusal(nil))
 		return leave(sys, exitMainConfig)
 	}
 	cfg.System.StateDir = state
@@ -105,14 +119,21 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 		for _, line := range strings.Split(err.Error(), "\n") {
 			complain("%s", line)
 		}
+		warn(file.explainRefusal(cfg))
 		return leave(sys, exitMainConfig)
+	}
+	if s.Test {
+		if err := check(cfg, m); err != nil {
+			complain("%s: the daemon would fail to start: %s", cfg.Path, err)
+			warn(file.explainRefusal(cfg))
+			return leave(sys, exitMainConfig)
+		}
+	}
+	if up == nil {
+		warn(file.lint(cfg))
 	}
 	switch {
 	case s.Test:
-		if err := check(cfg, m); err != nil {
-			complain("%s: the daemon would fail to start: %s", cfg.Path, err)
-			return leave(sys, exitMainConfig)
-		}
 		health.Print(stdout, cfg, m)
 		return leave(sys, ExitOK)
 	case !s.Foreground && up == nil:

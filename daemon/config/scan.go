@@ -1,0 +1,56 @@
+package config
+
+import "strings"
+
+// Statement is a key with its value, or a section, as it stands in a file.
+type Statement struct {
+	Name, Value string
+	// Line counts from 1. End is the line of a section's closing brace, or Line for a key.
+	Line, End int
+	Section   bool
+	Body      []Statement
+}
+
+// Scan parses the text of a corosync.conf without interpreting it. After a syntax error it returns the statements
+// before the error. file is the name for messages.
+func Scan(file string, text []byte) ([]Statement, error) {
+	root, errs := parse(file, text)
+	return root.statements(), errs.err()
+}
+
+func (s *section) statements() []Statement {
+	list := make([]Statement, 0, len(s.items))
+	for _, it := range s.items {
+		if it.sub == nil {
+			list = append(list, Statement{Name: it.key, Value: it.value, Line: it.line, End: it.line})
+			continue
+		}
+		list = append(list, Statement{
+			Name: strings.TrimPrefix(it.sub.path, s.join("")), Line: it.line, End: it.sub.end, Section: true, Body: it.sub.statements(),
+		})
+	}
+	return list
+}
+
+// Find returns the statements at a dotted path below body, in file order.
+func Find(body []Statement, path string) (found []Statement) {
+	first, rest, nested := strings.Cut(path, ".")
+	for _, s := range body {
+		switch {
+		case s.Name != first:
+		case nested:
+			found = append(found, Find(s.Body, rest)...)
+		default:
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+// Last returns the last statement that Find would, or the zero value.
+func Last(body []Statement, path string) Statement {
+	if found := Find(body, path); len(found) > 0 {
+		return found[len(found)-1]
+	}
+	return Statement{}
+}

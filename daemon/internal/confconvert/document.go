@@ -1,0 +1,89 @@
+package confconvert
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+)
+
+// document is a file with pending edits. Line numbers always refer to the original.
+type document struct {
+	top     []config.Statement
+	lines   []string
+	removed map[int]bool
+	before  map[int][]string // lines to insert; len(lines)+1 is the end of the file
+	notes   []string
+}
+
+func scan(file string, text []byte) (*document, error) {
+	top, err := config.Scan(file, text)
+	body := strings.TrimPrefix(strings.ReplaceAll(string(text), "\r\n", "\n"), "\ufeff")
+	return &document{
+		top: top, lines: strings.Split(strings.TrimSuffix(body, "\n"), "\n"), removed: map[int]bool{}, before: map[int][]string{},
+	}, err
+}
+
+func (d *document) all(path string) []config.Statement { return config.Find(d.top, path) }
+
+func (d *document) last(path string) config.Statement { return config.Last(d.top, path) }
+
+func (d *document) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(d.notes, text) {
+		d.notes = append(d.notes, text)
+	}
+}
+
+func (d *document) indentOf(line int) string {
+	text := d.lines[line-1]
+	return text[:len(text)-len(strings.TrimLeft(text, " \t"))]
+}
+
+func (d *document) remove(s config.Statement) {
+	for line := s.Line; line <= s.End; line++ {
+		d.removed[line] = true
+	}
+}
+
+// replace rewrites the line of a key.
+func (d *document) replace(s config.Statement, name, value string) {
+	d.lines[s.Line-1] = d.indentOf(s.Line) + name + ": " + value
+}
+
+// set gives a key of a section a value, and adds the key if it is missing.
+func (d *document) set(section config.Statement, name, value string) {
+	present := config.Find(section.Body, name)
+	for _, s := range present {
+		d.replace(s, name, value)
+	}
+	if len(present) > 0 {
+		return
+	}
+	indent, at := d.indentOf(section.Line)+"\t", section.End
+	for i, s := range section.Body {
+		if i == 0 {
+			indent, at = d.indentOf(s.Line), s.Line
+		}
+		if s.Section {
+			break
+		}
+		at = s.End + 1
+	}
+	d.before[at] = append(d.before[at], indent+name+": "+value)
+}
+
+func (d *document) appendLines(lines ...string) {
+	end := len(d.lines) + 1
+	d.before[end] = append(append(d.before[end], ""), lines...)
+}
+
+func (d *document) text() []byte {
+	var out []string
+	for i, line := range d.lines {
+		if out = append(out, d.before[i+1]...); !d.removed[i+1] {
+			out = append(out, line)
+		}
+	}
+	return []byte(strings.Join(append(out, d.before[len(d.lines)+1]...), "\n") + "\n")
+}

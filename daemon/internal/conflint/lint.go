@@ -1,0 +1,109 @@
+package conflint
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+)
+
+// Problem is a suspect statement. Text says how it is read, and how to fix it.
+type Problem struct {
+	config.Pos
+	Text string
+}
+
+func (p Problem) String() string {
+	if p.Line == 0 {
+		return p.File + ": " + p.Text
+	}
+	return p.Pos.String() + ": " + p.Text
+}
+
+// maxProblems bounds the report for one file.
+const maxProblems = 50
+
+type linter struct {
+	file     string
+	top      []config.Statement
+	problems []Problem
+}
+
+func (l *linter) report(line int, format string, args ...any) {
+	l.problems = append(l.problems, Problem{config.Pos{File: l.file, Line: line}, fmt.Sprintf(format, args...)})
+}
+
+// Check returns the problems of a file in line order. cfg, if the file yields one, adds those of the resolved addresses.
+func Check(file string, text []byte, cfg *config.Config) []Problem {
+	l := &linter{file: file}
+	var err error
+	l.top, err = config.Scan(file, text)
+	switch {
+	case bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")):
+		l.report(0, "the file is encoded in UTF-16; convert it with: iconv -f UTF-16 -t UTF-8")
+	case bytes.Count(text, []byte("\r")) > 1 && !bytes.Contains(bytes.TrimRight(text, "\r\n"), []byte("\n")):
+		l.report(0, `lines end with a carriage return only, so the file is read as one line; convert it with: tr '\r' '\n'`)
+	case err != nil:
+		l.syntax(text, err)
+	case len(l.top) == 0:
+		l.report(0, "the file is empty or has only comments; it needs at least a totem and a nodelist section, see corosync.conf(5)")
+	default:
+		l.section("", l.top)
+		l.duplicates()
+		l.links()
+		l.combinations()
+		if cfg != nil {
+			l.addresses(cfg)
+		}
+	}
+	slices.SortStableFunc(l.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
+	return l.problems[:min(len(l.problems), maxProblems)]
+}
+
+// syntax explains the syntax errors that come from the habits of other formats.
+func (l *linter) syntax(text []byte, err error) {
+	errs, _ := err.(config.Errors) //nolint:errorlint // Scan does not wrap
+	lines := strings.Split(string(text), "\n")
+	for _, e := range errs {
+		switch line := lines[min(e.Line, len(lines))-1]; {
+		case strings.HasPrefix(e.Text, "Extra characters") && strings.Contains(line, "#"):
+			l.report(e.Line, "a comment needs its own line")
+		case strings.HasPrefix(e.Text, "Extra characters"):
+			l.report(e.Line, "write one statement per line, and a closing brace on its own line")
+		case strings.HasPrefix(e.Text, "Missing section name"):
+			l.report(e.Line, "put the opening brace on the line of the section's name")
+		case strings.HasPrefix(e.Text, "Line is not") && strings.Contains(line, "="):
+			l.report(e.Line, `separate key and value with ":", not "="`)
+		}
+	}
+}
+
+// section checks the body of a section that the daemon knows.
+func (l *linter) section(path string, body []config.Statement) {
+	for i := range body {
+		s := &body[i]
+		name := join(path, s.Name)
+		switch key := keys[name]; {
+		case s.Section && slices.Contains(sections, name):
+			l.section(name, s.Body)
+		case s.Section:
+			l.unknownSection(path, s)
+		case path == "nodelist.node" && linkOfAddr(s.Name) >= 0:
+			l.address(name, s)
+		case key == nil:
+			l.unknownKey(path, s)
+		default:
+			l.value(name, key, s)
+		}
+	}
+}
+
+func join(path, name string) string {
+	if path == "" {
+		return name
+	}
+	return path + "." + name
+}

@@ -1,0 +1,47 @@
+package server
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/confconvert"
+	"github.com/corosync-go/corosync/daemon/internal/conflint"
+)
+
+// rememberedFile keeps the configuration file, so that the linter sees the bytes that the parser saw. The path may be a
+// pipe, or relative to a directory that the daemon has left.
+type rememberedFile struct {
+	config.OS
+	path string
+	text []byte
+	read bool
+}
+
+func (f *rememberedFile) ReadFile(path string) ([]byte, error) {
+	text, err := f.OS.ReadFile(path)
+	if path == f.path && err == nil {
+		f.text, f.read = text, true
+	}
+	return text, err
+}
+
+// lint returns the warnings about the file. cfg is nil if the file was refused early.
+func (f *rememberedFile) lint(cfg *config.Config) (lines []string) {
+	if !f.read || bytes.HasPrefix(bytes.TrimSpace(f.text), []byte("<")) { // cluster.conf
+		return nil
+	}
+	for _, p := range conflint.Check(f.path, f.text, cfg) {
+		lines = append(lines, p.String())
+	}
+	return lines
+}
+
+// explainRefusal adds to the warnings what must change in a file of an earlier version.
+func (f *rememberedFile) explainRefusal(cfg *config.Config) []string {
+	lines := f.lint(cfg)
+	if obstacles := confconvert.Obstacles(f.path, f.text); len(obstacles) > 0 {
+		lines = append(append(lines, obstacles...), fmt.Sprintf("To print a converted file, run: corosync --convert -c %s", f.path))
+	}
+	return lines
+}
