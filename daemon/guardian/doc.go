@@ -6,7 +6,7 @@
 //	daemon    transport ── Keep: LEAVE as datagrams, and the ways to all members ──▶ memfd
 //	guardian  poll(pidfd of the daemon) ······ the daemon has died ──▶ read the memfd, send, end
 //
-// What the LEAVE contains now, package srp says. The driver gives it to the transport whenever that changes.
+// What the LEAVE contains now, package srp says; wire.Departure marks it as a failure. The driver gives it to the transport whenever that changes.
 //
 // It cannot be wrong about the death. The kernel makes a pidfd readable when the last thread of the process has ended: not for
 // a pause, a debugger, a slow machine or a replaced program (execve).

@@ -164,6 +164,9 @@ func (s *Server) decide(h *handshake) {
 		return
 	}
 	l, err := h.p.Accept()
+	if errors.Is(err, unix.ENOSPC) {
+		err = fmt.Errorf("/dev/shm is full: %w", err)
+	}
 	if err != nil {
 		s.log.Errorf("Could not create connection of %s for pid %d: %v", h.e.s.Short, creds.PID, err)
 		return

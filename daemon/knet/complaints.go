@@ -67,6 +67,7 @@ func (h *Handle) unreadable(lo *local, from netip.AddrPort, frame []byte) {
 	who, c, l := h.source(lo, from.Addr())
 	if l != nil {
 		l.alien = true
+		l.host.noteRejection(h.in.now, "they cannot be decrypted, so the key, cipher or hash differs")
 		h.keep(lo, from, frame)
 	}
 	if n, tell := c.note(h.in.now); tell {
@@ -81,7 +82,14 @@ func (h *Handle) dropped(lo *local, from netip.AddrPort, why error) {
 		return
 	}
 	h.stats.dropped++
-	who, c, _ := h.source(lo, from.Addr())
+	who, c, l := h.source(lo, from.Addr())
+	switch {
+	case l == nil:
+	case why == errStranger || why == errAddress: //nolint:errorlint // never wrapped
+		l.host.noteRejection(h.in.now, "their node ID or link does not match the nodelist, or only that node encrypts")
+	default:
+		l.host.noteRejection(h.in.now, "they are not valid knet packets, so the encryption or transport differs")
+	}
 	if n, tell := c.note(h.in.now); tell {
 		h.log.Warningf("rx: Packet rejected from %v: %v. The sender is %s. Packets since the last report: %d", from, why, who, n)
 	}

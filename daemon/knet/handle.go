@@ -52,6 +52,7 @@ type Handle struct {
 	will        will
 	in          input
 	bad         complaints
+	probeReply  func(from NodeID, id uint8, large bool)
 	stats       counters
 	own         LinkStats     // of messages to all, which this node gets too
 	sent        net.SendStats // by links that are gone
@@ -70,6 +71,8 @@ type host struct {
 	heard  *link            `handover:"-"`      // of the last message
 	closed clock.Instant    `handover:"closed"` // when its port was found closed; 0: never
 	best   int              `handover:"best"`   // number of its first link in use and one, as it was told last; 0: none
+
+	evidence Evidence `handover:"-"`
 }
 
 func (h *host) String() string {

@@ -32,6 +32,10 @@ type link struct {
 	// egressMTU is the limit that the kernel last reported for the interface towards the host, or 0. That interface need not
 	// be the one with the local address.
 	egressMTU int `handover:"egressMTU,optional"`
+	// settledLength is the probe length after the last search, and formerLength the one before the path narrowed.
+	settledLength int         `handover:"-"`
+	formerLength  int         `handover:"-"`
+	pings         pingHistory `handover:"-"`
 }
 
 // hasAlternative reports whether another link to the same host is up.
@@ -116,7 +120,11 @@ func (h *Handle) check(l *link, now clock.Instant) {
 		l.stats.TxPMTUBytes += n
 	}
 	h.resized(l)
-	if narrow, top := l.mtu.Narrow(); !narrow || l.mtu.Size() == l.egressMTU {
+	narrow, top := l.mtu.Narrow()
+	if !l.mtu.Searching() {
+		l.noteMTU(now, narrow && l.mtu.Size() != l.egressMTU)
+	}
+	if !narrow || l.mtu.Size() == l.egressMTU {
 		l.narrow = l.narrow && l.mtu.Searching()
 	} else if !l.narrow {
 		l.narrow = true
@@ -141,6 +149,9 @@ func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
 	p.Put(h.control(l.host, packet.PingLen), uint16(h.set.Node))
 	l.stats.TxPingBytes += h.sendControl(l)
 	l.stats.TxPingPackets++
+	if timed && l.live.Up() {
+		l.pings.sent()
+	}
 }
 
 // up follows a link that has come up.
@@ -161,6 +172,7 @@ func (h *Handle) down(l *link, why string) {
 func (h *Handle) ended(l *link, why string) {
 	l.stats.DownCount++
 	l.mtu.Forget()
+	l.pings.down()
 	l.alien, l.doubt, l.spared = false, 0, false
 	h.log.Infof("link: host: %d link: %d is down: %s", l.host.ID, l.local.id, why)
 	h.changed(l.host)

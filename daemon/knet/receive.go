@@ -165,6 +165,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		l.stats.RxPongPackets++
 		l.stats.RxPongBytes += size
 		l.alien = false
+		l.pings.answered()
 		h.answered(l, clock.Instant(pong.Time))
 		fresh := !l.live.Answered()
 		if l.live.Pong(h.in.now, clock.Instant(pong.Time)) {
@@ -183,6 +184,9 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		_, size, err := packet.ParseProbe(p)
 		if err != nil {
 			return err
+		}
+		if size < probeIDsBelow && h.probeReply != nil {
+			h.probeReply(n.ID, uint8(size), size&largeProbe != 0)
 		}
 		l.mtu.Reply(int(size))
 		h.resized(l)

@@ -55,6 +55,8 @@ type LinkStats struct {
 	// The beginning counts too, as with libknet.
 	DownCount uint32 `stat:"down_count" handover:"DownCount"`
 	UpCount   uint32 `stat:"up_count" handover:"UpCount"`
+	// PingLoss is the percentage of the last 64 pings that were lost while the link was up. libknet does not have it.
+	PingLoss uint32 `handover:"-"`
 }
 
 func (s *LinkStats) reset() { *s = LinkStats{DownCount: s.DownCount, UpCount: s.UpCount} }
@@ -68,6 +70,7 @@ func (l *link) counters() LinkStats {
 	s.RxTotalPackets = s.RxDataPackets + s.RxPingPackets + s.RxPongPackets + s.RxPMTUPackets
 	s.RxTotalBytes = s.RxDataBytes + s.RxPingBytes + s.RxPongBytes + s.RxPMTUBytes
 	s.TxTotalErrors = uint64(s.TxDataErrors)
+	s.PingLoss = l.pings.percent()
 	t := &l.live.Latency
 	s.LatencyAve, s.LatencySamples = uint32(t.Average()/time.Microsecond), t.Samples
 	if s.LatencyMin, s.LatencyMax = t.Min, t.Max; t.Samples == 0 {

@@ -26,7 +26,20 @@ var ErrNoFilter = errors.New("the kernel has no nf_tables")
 
 // DropInbound replaces the node's drop rules; with none, all packets pass. It programs nf_tables through netlink, and needs no nft(8).
 func (n *Node) DropInbound(rules ...DropRule) error {
-	batch, err := dropBatch(rules)
+	return n.setRules(dropBatch(rules))
+}
+
+// DropLarge replaces the node's drop rules with an MTU black hole: inbound IP packets of more than size bytes vanish.
+func (n *Node) DropLarge(size int) error {
+	exprs, err := DropRule{Percent: 100}.expressions()
+	if err != nil {
+		return err
+	}
+	longer := []*nl.RtAttr{nftMeta(unix.NFT_META_LEN), nftToBigEndian(), nftCompare(unix.NFT_CMP_GT, binary.BigEndian.AppendUint32(nil, uint32(size)))}
+	return n.setRules(dropBatch(nil, append(longer, exprs...)))
+}
+
+func (n *Node) setRules(batch []*nl.NetlinkRequest, err error) error {
 	if err == nil {
 		err = n.commitNftables(batch)
 	}
@@ -40,7 +53,7 @@ func (n *Node) DropInbound(rules ...DropRule) error {
 }
 
 // dropBatch returns the requests that create the input chain, flush it and add the rules.
-func dropBatch(rules []DropRule) ([]*nl.NetlinkRequest, error) {
+func dropBatch(rules []DropRule, compiled ...[]*nl.RtAttr) ([]*nl.NetlinkRequest, error) {
 	const table, chain = "drops", "in"
 	ruleTable, ruleChain := nftString(unix.NFTA_RULE_TABLE, table), nftString(unix.NFTA_RULE_CHAIN, chain)
 	batch := []*nl.NetlinkRequest{
@@ -54,6 +67,9 @@ func dropBatch(rules []DropRule) ([]*nl.NetlinkRequest, error) {
 		if err != nil {
 			return nil, err
 		}
+		compiled = append(compiled, exprs)
+	}
+	for _, exprs := range compiled {
 		batch = append(batch, nftRequest(unix.NFT_MSG_NEWRULE, unix.NLM_F_CREATE|unix.NLM_F_APPEND,
 			ruleTable, ruleChain, nftNested(unix.NFTA_RULE_EXPRESSIONS, exprs...)))
 	}
@@ -85,12 +101,16 @@ func (r DropRule) expressions() ([]*nl.RtAttr, error) {
 		// Comparisons are bytewise, so the random number is converted to big-endian.
 		exprs = append(exprs,
 			nftExpr("numgen", nftUint(unix.NFTA_NG_DREG, unix.NFT_REG_1), nftUint(unix.NFTA_NG_MODULUS, modulus), nftUint(unix.NFTA_NG_TYPE, unix.NFT_NG_RANDOM)),
-			nftExpr("byteorder", nftUint(unix.NFTA_BYTEORDER_SREG, unix.NFT_REG_1), nftUint(unix.NFTA_BYTEORDER_DREG, unix.NFT_REG_1),
-				nftUint(unix.NFTA_BYTEORDER_OP, unix.NFT_BYTEORDER_HTON), nftUint(unix.NFTA_BYTEORDER_LEN, 4), nftUint(unix.NFTA_BYTEORDER_SIZE, 4)),
+			nftToBigEndian(),
 			nftCompare(unix.NFT_CMP_LT, binary.BigEndian.AppendUint32(nil, uint32(math.Round(r.Percent*modulus/100)))))
 	}
 	return append(exprs, nftExpr("immediate", nftUint(unix.NFTA_IMMEDIATE_DREG, unix.NFT_REG_VERDICT),
 		nftNested(unix.NFTA_IMMEDIATE_DATA, nftNested(unix.NFTA_DATA_VERDICT, nftUint(unix.NFTA_VERDICT_CODE, verdictDrop))))), nil
+}
+
+func nftToBigEndian() *nl.RtAttr {
+	return nftExpr("byteorder", nftUint(unix.NFTA_BYTEORDER_SREG, unix.NFT_REG_1), nftUint(unix.NFTA_BYTEORDER_DREG, unix.NFT_REG_1),
+		nftUint(unix.NFTA_BYTEORDER_OP, unix.NFT_BYTEORDER_HTON), nftUint(unix.NFTA_BYTEORDER_LEN, 4), nftUint(unix.NFTA_BYTEORDER_SIZE, 4))
 }
 
 // commitNftables applies the requests as one transaction in the node's network namespace.

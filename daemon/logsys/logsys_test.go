@@ -397,7 +397,7 @@ func TestLogfileKinds(t *testing.T) {
 	set.File = true
 	for _, path := range []string{fifo, socket} {
 		set.Logfile = path
-		if err := s.Apply(set); err == nil || !strings.Contains(err.Error(), "a pipe without a reader") {
+		if err := s.Apply(set); err == nil || !strings.Contains(err.Error(), "neither a regular file nor a device") {
 			t.Errorf("%s: %v", filepath.Base(path), err)
 		}
 	}

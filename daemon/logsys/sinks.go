@@ -50,7 +50,7 @@ type logfile struct {
 }
 
 // errKind refuses what cannot hold a log.
-var errKind = errors.New("it is a socket, or a pipe without a reader")
+var errKind = errors.New("it is neither a regular file nor a device, nor a pipe with a reader")
 
 // openLogfile opens a regular file, a device or a pipe. It does not wait for
 // the reader of a FIFO, because that would block the daemon's start. Not every

@@ -36,6 +36,8 @@ type State struct {
 	// Routed is set if Up is not, but the address can still carry unicast traffic through other interfaces: it comes from
 	// a local route, or is an IPv4 address of an interface that is down.
 	Routed bool
+	// NoCarrier is set if Up is, but the interface has no link.
+	NoCarrier bool
 }
 
 // Usable reports whether the address can send and receive unicast traffic.

@@ -42,6 +42,10 @@ func (n *Node) Hand(s *handover.State) {
 		s.Later("a shutdown or reload is in progress")
 		return
 	}
+	if s.Saving() && !n.releaseDiagnosis() {
+		s.Later("the incident history is being written")
+		return
+	}
 	if h, ok := n.env.Net.(interface{ Hand(*handover.State) }); ok {
 		s.In("network", h.Hand)
 	}
@@ -79,6 +83,7 @@ func (n *Node) Hand(s *handover.State) {
 		h.Forget()
 	}
 	n.watch()
+	n.resumeDiagnosis()
 }
 
 // reopen is the part of Start before the network.
@@ -108,4 +113,9 @@ func (n *Node) clients(s *service.Loaded) []service.Conn {
 }
 
 // LookAgain is called when the other process of a live upgrade is gone, whether or not the upgrade succeeded.
-func (n *Node) LookAgain() { n.ipc.LookAgain() }
+func (n *Node) LookAgain() {
+	n.ipc.LookAgain()
+	if n.diagnosis.recorder != nil {
+		n.diagnosis.recorder.Reclaim()
+	}
+}

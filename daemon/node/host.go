@@ -36,6 +36,8 @@ func (h host) Reload(done func(changedCrypto bool, err error)) {
 		if err == nil {
 			n.config = next
 		}
+		n.diagnosis.reloaded++
+		n.inspect()
 		done(changed, err)
 	})
 }

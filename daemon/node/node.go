@@ -25,6 +25,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/driver"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/lcr"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -81,6 +82,9 @@ type Env struct {
 	// Pass, optional, gives a client of corosync 1.x to a service beside the daemon; see ipcserver.Config.
 	Pass func(service int, hello []byte, fd int) bool
 
+	// Diagnosis, optional, enables the incident history.
+	Diagnosis *Diagnosis
+
 	// OnReady, optional, is called when clients are admitted for the first time.
 	OnReady func()
 	// Drain, optional, is the first step of a graceful stop. The node keeps serving until it calls done.
@@ -130,6 +134,7 @@ type Node struct {
 	stats     *stats.Registry
 	logWork   logWork
 	provider  *provider.Engine // nil if it is built in, or none
+	diagnosis diagnosis
 
 	delivered uint64
 	reloads   int // that are under way
@@ -266,6 +271,7 @@ type ringHandler struct{ n *Node }
 
 func (h ringHandler) Deliver(group string, from totem.NodeID, msg []byte, foreign bool) {
 	h.n.delivered++
+	h.n.diagnosis.deliver(group, from, msg, foreign)
 	h.n.router.Deliver(group, from, msg, foreign)
 }
 
@@ -273,7 +279,10 @@ func (h ringHandler) Told(from totem.NodeID, msg []byte, foreign bool) {
 	h.n.router.Told(from, msg, foreign)
 }
 
-func (h ringHandler) Confchg(c *totem.Configuration) { h.n.router.Confchg(c) }
+func (h ringHandler) Confchg(c *totem.Configuration) {
+	h.n.diagnoseConfchg(c)
+	h.n.router.Confchg(c)
+}
 
 func (h ringHandler) Remaining(nodes []totem.NodeID) { h.n.router.Remaining(nodes) }
 
@@ -306,7 +315,10 @@ func (n *Node) Start() error {
 		}
 	}
 	n.watch()
-	return n.driver.Start()
+	n.startDiagnosis()
+	err := n.driver.Start()
+	n.env.Turns.Next(n.inspect)
+	return err
 }
 
 // watch begins to look after the node.
@@ -379,6 +391,7 @@ func (n *Node) Stopping() bool { return n.exiting }
 // leave unloads the services and leaves the ring.
 func (n *Node) leave() {
 	n.router.Shutdown(func() {
+		n.depart(wire.Departure{Reason: wire.DepartureStopped})
 		n.driver.Leave()
 		n.Close()
 		n.env.Exit(ExitOK)
@@ -419,6 +432,7 @@ func (n *Node) fatal(err error) {
 
 func (n *Node) exit(status int) {
 	n.exiting = true
+	n.depart(wire.Departure{Reason: wire.DepartureFatal})
 	n.Close()
 	n.env.Exit(status)
 }
@@ -446,7 +460,9 @@ func (n *Node) apply(next *config.Config) error {
 		}
 	}
 	var err error
-	n.stats.Rearrange(stats.PrefixKnet, func() { err = n.driver.Apply(settings(next)) })
+	n.stats.Rearrange(stats.PrefixKnet, func() {
+		n.stats.Rearrange(prefixLinks, func() { err = n.driver.Apply(settings(next)) })
+	})
 	if err != nil {
 		return err
 	}

@@ -59,6 +59,7 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 func (n *Node) reconfigure(c *config.Config) {
 	n.egress.AllowSegmentation(!c.Totem.NoUDPSegmentation)
 	n.driver.Reconfigure(n.protocol(c))
+	n.configureDiagnosis(c)
 }
 
 // logParameters logs the protocol parameters of c as 3.1 does at start and after a reload, for whoever compares nodes.

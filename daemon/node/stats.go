@@ -32,6 +32,7 @@ func (n *Node) newStats() *stats.Registry {
 		s := n.driver.Stats()
 		stats.Formation(o, &s.SRP)
 	})
+	n.registerDiagnosis(r)
 	r.OnClear("totem", n.driver.ClearStats)
 	if t, ok := n.transport.(*knet.Transport); ok {
 		r.Register(stats.PrefixKnet, func(o *stats.Out) { knetStats(o, t) })
@@ -85,6 +86,7 @@ func (n *Node) watchFormation() {
 			n.log.Warningf("Totem is unable to form a cluster because of an operating system or network fault (reason: %s). "+
 				"The most common cause of this message is that the local firewall is configured improperly.", why)
 		}
+		n.inspect()
 		alarm.Set(n.env.Turns.Now().Add(formationInterval))
 	})
 	alarm.Set(n.env.Turns.Now().Add(formationInterval))

@@ -33,6 +33,7 @@ func option(name string, hasValue bool) string {
 
 var (
 	shortOption  = regexp.MustCompile(`\w:?`)
+	longOption   = regexp.MustCompile(`/(getopt\.Long|corosync\.longOption)$`)
 	cliType      = regexp.MustCompile(`^\*?github.com/urfave/cli/v\d+\.(\w+Flag|Command)$`)
 	standardFlag = regexp.MustCompile(`^(?:flag|\(\*flag\.FlagSet\))\.(Bool|String|Int|Uint|Float|Duration|Text|Func|Var)`)
 )
@@ -45,7 +46,7 @@ func getoptFlags(p program) []string {
 		}
 	}
 	for d, lit := range find[*ast.CompositeLit](p) {
-		if name := d.text(field(lit, "Name")); name != "" && strings.HasSuffix(d.TypeOf(lit).String(), "/getopt.Long") {
+		if name := d.text(field(lit, "Name")); name != "" && longOption.MatchString(d.TypeOf(lit).String()) {
 			arg := d.Types[field(lit, "Arg")].Value
 			flags = append(flags, option(name, arg != nil && constant.BoolVal(arg)))
 		}

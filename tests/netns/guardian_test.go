@@ -179,7 +179,10 @@ func (n *Node) listen() *ear {
 			if err != nil {
 				return
 			}
-			if j.Parse(buf[:k]) != nil || !j.IsLeave() {
+			if j.Parse(buf[:k]) != nil {
+				continue
+			}
+			if leaver, _ := j.Departure(buf[:k]); leaver == 0 {
 				continue
 			}
 			if from.(*net.UDPAddr).Port == 5405 {

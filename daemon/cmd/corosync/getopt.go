@@ -12,6 +12,14 @@ type option struct {
 	value string
 }
 
+// longOption is an option without a short form or a value.
+type longOption struct {
+	Name string
+	code byte
+}
+
+var convert = longOption{Name: "convert", code: convertOption}
+
 // getopt splits args as getopt(3) does for spec. Options may be grouped (-ft), and an argument may follow at once (-cFILE).
 // Words that are no options are returned as operands, and "--" ends.
 //
@@ -28,8 +36,8 @@ func getopt(prog, spec string, args []string, w io.Writer) (opts []option, ok bo
 		if arg == "--help" {
 			return append(opts, option{name: helpOption}), true
 		}
-		if arg == "--convert" {
-			opts = append(opts, option{name: convertOption})
+		if arg == "--"+convert.Name {
+			opts = append(opts, option{name: convert.code})
 			continue
 		}
 		if len(arg) < 2 || arg[0] != '-' {

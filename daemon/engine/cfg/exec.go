@@ -37,6 +37,11 @@ func (e *Engine) execKillNode(from totem.NodeID, msg []byte, foreign bool) {
 		return
 	}
 	e.api.Log().Debugf("request to kill node %d (us=%d)", m.NodeID, e.api.NodeID())
+	if h, ok := e.api.Host().(interface {
+		NodeKilled(node, by totem.NodeID, reason string)
+	}); ok {
+		h.NodeKilled(totem.NodeID(m.NodeID), from, string(m.Reason))
+	}
 	if totem.NodeID(m.NodeID) == e.api.NodeID() {
 		e.api.Log().Noticef("Killed by node %d : %s", from, m.Reason)
 		e.api.Host().Exit(exitKilled)

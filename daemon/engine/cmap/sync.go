@@ -51,6 +51,9 @@ func (e *Engine) SyncActivate() {
 		log.Debugf("My config version is 0 -> no action")
 	case c.own != c.highest:
 		log.Errorf("Received config version (%d) is different than my config version (%d)! Exiting", c.highest, c.own)
+		if h, ok := e.api.Host().(interface{ ConfigIsStale() }); ok {
+			h.ConfigIsStale()
+		}
 		e.api.Host().Shutdown(fmt.Sprintf("config version %d is older than %d", c.own, c.highest))
 	}
 }

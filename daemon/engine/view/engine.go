@@ -88,7 +88,7 @@ func (e *Engine) Exit() {}
 
 // Lib returns the functions for clients.
 func (e *Engine) Lib() []service.LibFunc {
-	return []service.LibFunc{ipcmsg.ViewReqAsk: {Call: e.libAsk}}
+	return []service.LibFunc{ipcmsg.ViewReqAsk: {Call: e.libAsk}, ipcmsg.ViewReqIncidents: {Call: e.libIncidents}}
 }
 
 // LibInit accepts a client.

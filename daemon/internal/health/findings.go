@@ -24,19 +24,30 @@ const keyFindings = "runtime.findings."
 
 func publish(list []finding, db *icmap.Map) {
 	for _, f := range list {
-		_ = db.SetString(keyFindings+f.id, f.what+" | "+f.why+" | "+f.do) // without it the daemon works as well
+		value := f.what + " | " + f.why + " | " + f.do
+		if old, _ := db.GetString(keyFindings + f.id); old != value {
+			_ = db.SetString(keyFindings+f.id, value) // without it the daemon works as well
+		}
 	}
 }
 
 // examine looks at the configuration. root is the root directory.
 func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
-	var list []finding
-	if timeout, file := watchdog(root); timeout != 0 && cfg.Totem.Notice() >= timeout {
+	timeout, file := watchdog(root)
+	return append(examineWatchdog(cfg, timeout, file), examineCluster(cfg, db)...)
+}
+
+func examineWatchdog(cfg *config.Config, timeout time.Duration, file string) (list []finding) {
+	if timeout != 0 && cfg.Totem.Notice() >= timeout {
 		list = append(list, finding{"watchdog-short",
 			fmt.Sprintf("failure detection takes up to %v, but the sbd watchdog timeout is only %v", cfg.Totem.Notice(), timeout),
 			"A single node failure can make sbd reset all surviving nodes.",
 			"Raise SBD_WATCHDOG_TIMEOUT in " + file + ", or lower totem.token, totem.token_coefficient or totem.consensus."})
 	}
+	return list
+}
+
+func examineCluster(cfg *config.Config, db *icmap.Map) (list []finding) {
 	links := 0
 	for i := range cfg.Links {
 		if cfg.Links[i].Configured {
@@ -44,28 +55,27 @@ func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
 		}
 	}
 	if links == 1 && len(cfg.Nodes) > 1 {
-		list = append(list, finding{"one-link", "the cluster has no redundant link", "A single link or switch failure can partition the cluster.",
-			"Add a second network as ring1_addr of each node in corosync.conf."})
+		advice := "Give each node a name, and an address on a second network as ring1_addr, in corosync.conf; then reload."
+		if cfg.Totem.Transport != config.Knet {
+			advice = string(cfg.Totem.Transport) + " has only one link. Stop all nodes, set totem.transport to knet, and give each node a name and a ring1_addr."
+		}
+		list = append(list, finding{"one-link", "the cluster has no redundant link", "A single link or switch failure can partition the cluster.", advice})
 	}
-	if votes := votesOf(cfg, db); votes > 0 && votes%2 == 0 && cfg.Quorum.Device == "" && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
+	if votes := votesOf(cfg); votes > 0 && votes%2 == 0 && cfg.Quorum.Device == "" && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
 		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has an even number of votes (%d) and no tie-breaker", votes),
 			"After an even split, neither partition is quorate.",
-			"Add a quorum device (corosync-qdevice), or set auto_tie_breaker, or set two_node in a two-node cluster."})
+			"Add a quorum device (corosync-qdevice), or set two_node in a two-node cluster, or set auto_tie_breaker and restart each node."})
 	}
 	return list
 }
 
 // votesOf is the sum of the votes in the nodelist; 0 if no votes are counted.
-func votesOf(cfg *config.Config, db *icmap.Map) (sum uint32) {
+func votesOf(cfg *config.Config) (sum uint32) {
 	if cfg.Quorum.Provider != config.Votequorum {
 		return 0
 	}
 	for i := range cfg.Nodes {
-		votes, err := db.GetUint32(fmt.Sprintf("nodelist.node.%d.quorum_votes", i))
-		if err != nil {
-			votes = 1
-		}
-		sum += votes
+		sum += cfg.Nodes[i].Votes
 	}
 	return sum
 }
@@ -89,8 +99,7 @@ func examineDisk(dir string) []finding {
 	if err != nil {
 		return nil // the daemon itself says so
 	}
-	defer os.Remove(f.Name())
-	defer f.Close()
+	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }()
 	if _, err := f.Write(make([]byte, 8)); err != nil || unix.Fsync(int(f.Fd())) != nil {
 		return nil
 	}

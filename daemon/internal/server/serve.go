@@ -147,6 +147,10 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	defer barrier.Wait()
 	s.node, err = node.New(cfg, db, node.Env{
 		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: random(), Store: store,
+		Diagnosis: &node.Diagnosis{
+			Marker: runMarker(lockFile), Version: version + " (" + source() + ")",
+			Inspect: (&health.Monitor{DB: db, Turns: lp, Offload: s.offload}).Update,
+		},
 		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{},
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
 		DumpBlackbox: func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
@@ -184,9 +188,6 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	}); err != nil {
 		return fail(exitFatal, err)
 	}
-	if from == nil {
-		health.Publish(cfg, db, s.offload)
-	}
 	lp.OnTurnEnd(s.turnEnd)
 	if from != nil {
 		if err := s.takeOver(from, state); err != nil {
@@ -207,7 +208,17 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		s.log.Errorf("Main loop failed: %s", err)
 		return exitFatal
 	}
+	s.node.CloseHistory()
 	return s.status
+}
+
+// runMarker returns the file by which the next daemon tells a crash from a reboot. Only the default lock file is known to be
+// in a directory that a reboot, and nothing else, empties.
+func runMarker(lockFile string) string {
+	if lockFile != LockPath {
+		return ""
+	}
+	return strings.TrimSuffix(LockPath, ".pid") + ".running"
 }
 
 // guard starts the guardian. The daemon works without it too.

@@ -129,8 +129,10 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 			return leave(sys, exitMainConfig)
 		}
 	}
-	if up == nil {
+	if s.Test {
 		warn(file.lint(cfg))
+	} else if up == nil {
+		warn(file.explainRefusal(cfg)) // the transport refuses SCTP only later
 	}
 	switch {
 	case s.Test:

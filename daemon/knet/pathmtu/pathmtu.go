@@ -97,6 +97,9 @@ func (s *Search) Size() int {
 // Payload returns the largest fragment, in bytes.
 func (s *Search) Payload() int { return max(s.set.Envelope.Payload(s.Size()-s.headers()), least) }
 
+// ProbeLength returns the length before encryption of a probe that has the size in use.
+func (s *Search) ProbeLength() int { return s.Payload() + largestHeader }
+
 // Restart looks for the size anew, at once. The present one holds until then.
 func (s *Search) Restart() { s.search, s.asked, s.next, s.pause = false, 0, 0, again }
 

@@ -143,7 +143,9 @@ func look(h *netlink.Handle, bind netip.Addr) (s net.State, err error) {
 		if host, err = dump(h, bind); host == nil {
 			return net.State{}, err
 		}
-		if s = host.choose(bind); err == nil || s.Only(bind).Up {
+		s = host.choose(bind)
+		s.NoCarrier = s.Up && host.links[s.Index].external() && !host.links[s.Index].carrier
+		if err == nil || s.Only(bind).Up {
 			return s, nil
 		}
 	}

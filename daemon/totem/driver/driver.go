@@ -73,17 +73,19 @@ type Driver struct {
 	loopSoon  bool     // runLooped has been asked for
 	runLoopFn func()
 
-	executing bool     // outputs are being executed
-	drained   bool     // the rest of what was received is to be dropped
-	ackDue    bool     // TransAck was called while outputs were executed
-	later     []func() // other inputs that were asked for while outputs were executed
-	wakeSoon  bool     // runWake has been asked for
-	runWakeFn func()
-	linger    linger
-	will      will
-	tokenSent func()
-	awaiting  []awaiting // the oldest first
-	stopped   bool
+	executing   bool     // outputs are being executed
+	drained     bool     // the rest of what was received is to be dropped
+	ackDue      bool     // TransAck was called while outputs were executed
+	later       []func() // other inputs that were asked for while outputs were executed
+	wakeSoon    bool     // runWake has been asked for
+	runWakeFn   func()
+	linger      linger
+	will        will
+	departure   wire.Departure
+	onDeparture func(totem.NodeID, wire.Departure)
+	tokenSent   func()
+	awaiting    []awaiting // the oldest first
+	stopped     bool
 
 	processors int // of the ring being formed or formed last
 }
@@ -127,6 +129,7 @@ func (d *Driver) Leave() {
 	d.flush() // packets refer to the outputs that end here
 	d.machine.Leave(d.now())
 	for _, o := range d.machine.Outputs() {
+		o.Frame = d.asStop(o.Frame)
 		d.output(&o)
 	}
 	d.flush()
@@ -317,6 +320,10 @@ func (d *Driver) output(o *srp.Output) {
 		d.handler.Remaining(o.Nodes)
 	case srp.Unheard:
 		d.handler.Unheard(o.Text)
+	case srp.Departure:
+		if d.onDeparture != nil {
+			d.onDeparture(o.From, wire.Departure{Reason: wire.DepartureReason(o.N), By: o.To})
+		}
 	case srp.StoreRing:
 		d.cfg.Log.Debugf("Storing new sequence id for ring %x", o.Seq)
 		if err := d.cfg.Store.Store(o.Seq); err != nil {

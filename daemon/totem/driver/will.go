@@ -33,5 +33,5 @@ func (d *Driver) bequeath() {
 		return
 	}
 	w.frame, w.scratch = w.scratch, w.frame
-	d.cfg.Transport.Bequeath(w.frame)
+	d.cfg.Transport.Bequeath(d.asFailure(w.frame))
 }

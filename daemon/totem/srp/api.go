@@ -135,6 +135,8 @@ const (
 	Direct
 	// Unheard: Text says which nodes do not hear which others; it is empty when all hear each other again.
 	Unheard
+	// Departure: the member From announces that it leaves. N is its wire.DepartureReason, and To the node that requested it.
+	Departure
 )
 
 // Output is something that the caller does. It does all of them in order, right after the input that caused them.

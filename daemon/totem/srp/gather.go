@@ -35,7 +35,7 @@ func (m *Machine) enterGather(why Reason) {
 		}
 	}
 	if m.state == Operational {
-		m.lostSince = m.now
+		m.lostSince, m.outageSince = m.now, m.outageStart()
 		m.stats.Reason = why
 		m.restless = m.now.Sub(m.ringSince) < m.cfg.Consensus
 	}
@@ -147,8 +147,11 @@ func (m *Machine) receiveJoin(frame []byte) {
 	if later(j.RingSeq, m.seqMax) {
 		m.seqMax = j.RingSeq
 	}
-	if j.IsLeave() {
-		m.ears.Forget(j.Leaver())
+	if leaver, why := j.Departure(frame); j.IsLeave() || leaver != 0 {
+		m.ears.Forget(leaver)
+		if m.memb.has(leaver) && !later(m.lastRing().Seq, j.RingSeq) {
+			m.emit(Output{Kind: Departure, From: leaver, To: why.By, N: int(why.Reason)})
+		}
 	} else {
 		m.hear(j.SystemFrom, frame, wire.JoinLen+4*(len(j.Proc)+len(j.Failed)), j.Foreign)
 	}

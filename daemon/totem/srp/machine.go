@@ -124,6 +124,8 @@ type Machine struct {
 	gatherSince clock.Instant `handover:"gatherSince"`
 	// lostSince is when OPERATIONAL was left.
 	lostSince clock.Instant `handover:"lostSince"`
+	// outageSince is when delivery stopped; see outageStart.
+	outageSince clock.Instant `handover:"-"`
 	// ringSince is when the last ring was installed. restless says that it did not last.
 	ringSince clock.Instant `handover:"ringSince"`
 	restless  bool          `handover:"restless"`

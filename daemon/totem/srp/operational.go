@@ -58,7 +58,7 @@ func (m *Machine) enterOperational() {
 	m.state = Operational
 	m.stats.OperationalEntered++
 	if m.lostSince != 0 {
-		m.stats.Formation = m.now.Sub(m.lostSince)
+		m.stats.Formation = m.now.Sub(m.outageSince)
 	}
 	m.stats.ContinuousGather = 0
 	m.receivedFlg = true

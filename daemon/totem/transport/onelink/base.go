@@ -29,6 +29,8 @@ type Parts struct {
 	Ways func() []net.Way
 	// Unicast is set if the transport follows the routing table and needs no particular interface.
 	Unicast bool
+	// Send, optional, is the transport's own, for probes.
+	Send func([]transport.Packet)
 }
 
 // Peer is a member except this node.
@@ -61,6 +63,9 @@ type Base struct {
 	wrong                   map[netip.Addr]bool         // those of them that bear another one's name
 	rejected, rejectedBytes uint64
 	will                    []byte // see Bequeath
+
+	evidence   map[totem.NodeID]transport.PeerEvidence
+	probeReply func(from totem.NodeID, id uint8, large bool)
 }
 
 // Init prepares the Base. It is called once, before the first Apply.

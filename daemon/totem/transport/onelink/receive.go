@@ -48,7 +48,9 @@ func (b *Base) accepted() [][]byte {
 			last, ok = a, b.parts.Accept(a)
 		}
 		if ok && !b.misnamed(last, f) {
-			kept = append(kept, f)
+			if !b.probed(f) {
+				kept = append(kept, f)
+			}
 		} else {
 			b.rejected++
 			b.rejectedBytes += uint64(len(f))
@@ -61,6 +63,9 @@ func (b *Base) accepted() [][]byte {
 // others would take it for a member that has started anew, and form their ring again and again.
 func (b *Base) misnamed(from netip.Addr, frame []byte) bool {
 	h, err := wire.ParseHeader(frame)
+	if err != nil {
+		b.noteRejection(from, "they are not Totem frames, so the transport or version differs")
+	}
 	if err != nil || h.Type == wire.TypeMcast || h.NodeID == 0 {
 		return b.wrong[from] // a message bears the name of its originator, whoever sends it again
 	}
@@ -73,6 +78,7 @@ func (b *Base) misnamed(from netip.Addr, frame []byte) bool {
 		b.Log.Warningf("Ignoring packets from %s: it identifies as node %d, but the nodelist has it as node %d. "+
 			"Compare corosync.conf on both nodes.", from, h.NodeID, id)
 	}
+	b.noteRejection(from, "they carry another node ID than the nodelist has for that address")
 	return true
 }
 

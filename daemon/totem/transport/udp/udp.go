@@ -26,7 +26,7 @@ type Transport struct {
 // New returns a transport that has not been started.
 func New(env transport.Env, s transport.Settings) (*Transport, error) {
 	t := &Transport{}
-	t.Init(env, onelink.Parts{Name: "UDP/IP Multicast", Open: t.open, Accept: t.accept, Ways: t.ways,
+	t.Init(env, onelink.Parts{Name: "UDP/IP Multicast", Open: t.open, Accept: t.accept, Ways: t.ways, Send: t.Send,
 		Announce: func() { t.Log.Infof("Configuring link 0") }})
 	return t, t.Apply(s)
 }

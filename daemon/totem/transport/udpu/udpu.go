@@ -22,7 +22,7 @@ type Transport struct {
 // New returns a transport that has not been started.
 func New(env transport.Env, s transport.Settings) (*Transport, error) {
 	t := &Transport{}
-	t.Init(env, onelink.Parts{Name: "UDP/IP Unicast", Open: t.open, Announce: t.announce, Accept: t.Listed, Ways: t.ways, Unicast: true})
+	t.Init(env, onelink.Parts{Name: "UDP/IP Unicast", Open: t.open, Announce: t.announce, Accept: t.Listed, Ways: t.ways, Send: t.Send, Unicast: true})
 	return t, t.Apply(s)
 }
 

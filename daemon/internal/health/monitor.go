@@ -1,0 +1,77 @@
+package health
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/node"
+)
+
+// hostInterval is the time between two rounds of the checks that read files.
+const hostInterval = 5 * time.Second
+
+// Monitor keeps the findings in cmap current. It is used on the event loop.
+type Monitor struct {
+	DB    *icmap.Map
+	Turns clock.Scheduler
+	// Offload runs work off the event loop, and afterwards the second function on it.
+	Offload func(work, then func())
+
+	last     node.Condition
+	host     hostState
+	hostAt   clock.Instant
+	checking bool
+}
+
+// hostState is the result of the checks that read files.
+type hostState struct {
+	watchdog     time.Duration
+	watchdogFile string
+	findings     []finding
+	// diskFast ends the timing of writes, which would keep an idle disk busy.
+	diskFast bool
+}
+
+// Update publishes the findings for the current state of the node.
+func (m *Monitor) Update(c node.Condition) {
+	m.last = c
+	m.publish()
+	if m.checking || m.hostAt != 0 && m.Turns.Now().Sub(m.hostAt) < hostInterval {
+		return
+	}
+	m.checking = true
+	system, next := c.Config.System, hostState{diskFast: m.host.diskFast}
+	m.Offload(func() { next.examine(&system) }, func() {
+		m.host, m.hostAt, m.checking = next, m.Turns.Now(), false
+		m.publish()
+	})
+}
+
+func (h *hostState) examine(system *config.System) {
+	h.watchdog, h.watchdogFile = watchdog("/")
+	h.findings = examineStorage(system)
+	if !h.diskFast {
+		slow := examineDisk(system.StateDir)
+		h.findings, h.diskFast = append(h.findings, slow...), len(slow) == 0
+	}
+}
+
+func (m *Monitor) publish() {
+	cfg := m.last.Config
+	list := slices.Concat(examineWatchdog(cfg, m.host.watchdog, m.host.watchdogFile), examineCluster(cfg, m.DB), examinePriority(cfg),
+		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stuck), m.host.findings)
+	var cleared []string
+	for key := range m.DB.All(keyFindings) {
+		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {
+			cleared = append(cleared, key)
+		}
+	}
+	for _, key := range cleared {
+		_ = m.DB.Delete(key) // it exists
+	}
+	publish(list, m.DB)
+}

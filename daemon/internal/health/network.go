@@ -1,0 +1,71 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/totem/transport"
+)
+
+// examineAddresses checks the local end of each link.
+func examineAddresses(cfg *config.Config, interfaces []transport.Interface) (list []finding) {
+	var loopback, missing, unplugged []string
+	for _, i := range interfaces {
+		text := fmt.Sprintf("%v (link %d)", i.Configured, i.Link)
+		remote := slices.ContainsFunc(cfg.Links[i.Link].Members, func(m config.Member) bool { return !m.Addr.IsLoopback() })
+		switch {
+		case i.Configured.IsLoopback() && remote:
+			loopback = append(loopback, text)
+		case !i.Usable():
+			missing = append(missing, text)
+		case i.NoCarrier || i.Routed && i.Index != 0:
+			unplugged = append(unplugged, text)
+		}
+	}
+	if len(loopback) > 0 {
+		list = append(list, finding{"loopback-address", "the node's own address is the loopback address " + strings.Join(loopback, ", "),
+			"It cannot send to other hosts from there. Usually /etc/hosts maps the node's name to 127.0.1.1.",
+			"Correct /etc/hosts or put the network address into the nodelist, then restart corosync on that node."})
+	}
+	if len(missing) > 0 {
+		list = append(list, finding{"address-missing", "no active interface has the node's own address " + strings.Join(missing, ", "),
+			"The link carries no traffic until the address appears.",
+			"Bring the address up; no restart is needed. Behind 1:1 NAT, put the private address into this node's own nodelist entry, and restart."})
+	}
+	if len(unplugged) > 0 {
+		list = append(list, finding{"interface-down", "the interface is down or has no carrier: " + strings.Join(unplugged, ", "),
+			"The link carries no traffic, unless another interface has a route to the peers.",
+			"Bring the interface up, or check its cable and switch port."})
+	}
+	return list
+}
+
+// examineRejected reports nodes whose packets arrive, but are invalid.
+func examineRejected(cfg *config.Config, rejected map[uint32]string) []finding {
+	if len(rejected) == 0 {
+		return nil
+	}
+	ids := slices.Sorted(maps.Keys(rejected))
+	var names []string
+	for _, n := range cfg.Nodes {
+		if slices.Contains(ids, n.NodeID) {
+			names = append(names, cmp.Or(strings.ReplaceAll(n.Name, "|", "?"), fmt.Sprint("node ", n.NodeID)))
+		}
+	}
+	return []finding{{"config-mismatch", fmt.Sprintf("packets from %s are rejected: %s", strings.Join(names, ", "), rejected[ids[0]]),
+		"The network works, but these nodes cannot form a ring together.",
+		"Compare sha256sum /etc/corosync/authkey and corosync.conf on both sides. Copy the right files, then restart corosync on the node that differed."}}
+}
+
+func examineDelivery(stuck bool) []finding {
+	if !stuck {
+		return nil
+	}
+	return []finding{{"delivery-stuck", "the token circulates, but a message keeps getting lost",
+		"A node that lacks it delivers nothing, and soon holds up the whole ring.",
+		"Configure the same MTU on the whole path, or lower totem.netmtu. With the udp transport, check multicast forwarding."}}
+}

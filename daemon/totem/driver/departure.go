@@ -1,0 +1,52 @@
+package driver
+
+import (
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/srp"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// SetDeparture sets the reason that the other nodes get when this one leaves or its process exits. The default is a clean
+// stop for Leave, and a crash otherwise.
+func (d *Driver) SetDeparture(why wire.Departure) {
+	d.departure = why
+	if len(d.will.frame) > 0 {
+		d.cfg.Transport.Bequeath(d.asFailure(d.will.frame))
+	}
+}
+
+// asStop adds the reason to a LEAVE.
+func (d *Driver) asStop(leave []byte) []byte {
+	if d.cfg.SRP.CRules || len(leave) < wire.JoinLen {
+		return leave
+	}
+	return d.departureOr(wire.DepartureStopped).Append(leave)
+}
+
+// asFailure turns a LEAVE into the frame for the crash notifier; see [wire.Departure].
+func (d *Driver) asFailure(leave []byte) []byte {
+	var j wire.Join
+	if j.Parse(leave) != nil {
+		return leave
+	}
+	j.NodeID = j.SystemFrom
+	return d.departureOr(wire.DepartureCrashed).Append(j.Append(nil))
+}
+
+func (d *Driver) departureOr(reason wire.DepartureReason) wire.Departure {
+	if d.departure.Reason == wire.DepartureUnstated {
+		return wire.Departure{Reason: reason}
+	}
+	return d.departure
+}
+
+// OnDeparture sets the function that is called when a member announces that it leaves.
+func (d *Driver) OnDeparture(fn func(node totem.NodeID, why wire.Departure)) { d.onDeparture = fn }
+
+// Progress says whether the ring delivers messages.
+func (d *Driver) Progress() srp.Progress {
+	if m, ok := d.machine.(*srp.Machine); ok {
+		return m.Progress()
+	}
+	return srp.Progress{}
+}
