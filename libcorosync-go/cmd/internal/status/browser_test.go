@@ -52,7 +52,7 @@ func newBrowser(t testing.TB) *browser {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(program, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run",
+	cmd := exec.Command(program, "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--hide-scrollbars",
 		"--disable-background-networking", "--remote-debugging-pipe", "--user-data-dir="+files)
 	cmd.ExtraFiles = []*os.File{hisIn, hisOut} // 3 and 4
 	if err := cmd.Start(); err != nil {
@@ -193,7 +193,7 @@ func (b *browser) picture(name string) {
 }
 
 // cutOff names what is wider than its place: parts of the page that a reader does not get to see.
-const cutOff = `[...document.querySelectorAll("body, main, section, h1, h2, h3, p, dl, td, th, #ring svg text")].filter(e => {
+const cutOff = `[...document.querySelectorAll("body, main, section, h1, h2, h3, p, dl, td, th, #ring svg text, #timeline text, li")].filter(e => {
 	const r = e.getBoundingClientRect();
 	if (e.closest(".scroll")) return false;
 	return r.left < -0.5 || r.right > document.documentElement.clientWidth + 0.5 || e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0;
@@ -225,6 +225,13 @@ var scenes = []struct {
 			v[i].Members, v[i].Quorate = []uint32{1, 2}, false
 		}
 		return v[:2]
+	}},
+	{"degraded", 5, func(v []view.View) []view.View {
+		for i := range v {
+			v[i].Members, v[i].Keys["stats.knet.node2.link1.connected"] = []uint32{1, 2, 3, 4}, "0"
+			v[i].Keys["stats.incidents.node5.cause"], v[i].Keys["stats.incidents.node5.left"] = "daemon-crash", fmt.Sprint(noon.Unix()-720)
+		}
+		return v[:4]
 	}},
 	{"lossy", 5, func(v []view.View) []view.View {
 		v[0].Keys["stats.knet.node3.link0.rx_pong_packets"] = "870"
@@ -272,18 +279,26 @@ func TestPage(t *testing.T) {
 				Queues:      []Queue{},
 				Work:        []Work{{"site", 1, 2}},
 			}
-			c.Votes, c.Needed, c.Expected = uint32(len(c.Nodes)), uint32(s.nodes/2+1), uint32(s.nodes)
-			c.Findings = c.check()
+			c.Votes, c.Needed, c.Expected = uint32(c.members()), uint32(s.nodes/2+1), uint32(s.nodes)
+			c.Incidents = sampleIncidents(c)
+			c.assess()
 			return c
 		}
 		for second := range 60 {
 			board.take(at(second), nil)
 		}
+		board.mu.Lock()
+		board.takenAt = time.Now().Add(time.Hour) // the scene stays fresh however slow the browser is
+		board.mu.Unlock()
 		for _, width := range []int{400, 1600} {
 			for _, scheme := range []string{"light", "dark"} {
 				name := fmt.Sprintf("%s-%d-%s", s.name, width, scheme)
 				b.show(server.URL, width, scheme)
 				b.picture(name)
+				var green bool
+				if b.eval(`document.getElementById("state").className === "good"`, &green); green != (s.name == "healthy") {
+					t.Errorf("%s: the headline is green: %v", name, green)
+				}
 				for what, script := range map[string]string{"cut off": cutOff, "pale": pale} {
 					var found []string
 					if b.eval(script, &found); len(found) > 0 {
@@ -296,6 +311,10 @@ func TestPage(t *testing.T) {
 		news.Nodes[0].Links[0].Latency = 777
 		b.keys(board, news)
 	}
+	board.take(nil, errNotRunning)
+	b.eval(`new Promise(done => { const look = () => document.body.classList.contains("stale") && document.title.startsWith("STALE")
+		? done(true) : setTimeout(look, 10); look(); })`, nil)
+	b.picture("stale")
 	for _, url := range b.requests {
 		if !strings.HasPrefix(url, server.URL+"/") {
 			t.Errorf("the page asks for %s", url)

@@ -18,6 +18,11 @@ type Finding struct {
 	What  string   `json:"what"`
 	Why   string   `json:"why"`
 	Do    string   `json:"do"`
+
+	Severity string `json:"severity"`
+	Muted    bool   `json:"muted"`
+	// MutedUntil is nil unless a mute has an end.
+	MutedUntil *time.Time `json:"muted_until"`
 }
 
 // Bounds of the findings.
@@ -39,9 +44,10 @@ func (c *Cluster) check() []Finding {
 				return
 			}
 		}
-		found = append(found, Finding{id, list(nodes), what, why, do})
+		found = append(found, Finding{ID: id, Nodes: list(nodes), What: what, Why: why, Do: do})
 	}
 	c.checkMembership(add)
+	c.checkDevice(add)
 	c.checkLinks(add)
 	c.checkSettings(add)
 	c.checkNodes(add)
@@ -65,22 +71,13 @@ func (c *Cluster) checkMembership(add adder) {
 		c.checkStandstill(add)
 		return
 	}
-	var out, silent []uint32
+	var silent []uint32
 	for _, n := range c.Nodes {
-		switch {
-		case !n.Member:
-			out = append(out, n.ID)
-		case !n.Answers:
+		if n.Member && !n.Answers {
 			silent = append(silent, n.ID)
 		}
 	}
-	if here := c.Node(c.Here); here != nil && len(out) > 0 && len(out) == len(c.Nodes)-1 && here.deaf() {
-		add("cut-off", []uint32{here.ID}, here.called()+" cannot reach any other node",
-			"Either its network has failed or all other nodes are down.", "Check this node's cabling, interfaces and firewall first.")
-	} else if len(out) > 0 {
-		add("node-missing", out, "missing from the membership: "+c.names(out),
-			"The cluster tolerates fewer further failures.", "Check the corosync log and the network on those nodes.")
-	}
+	c.checkAbsences(add)
 	if len(silent) > 0 {
 		add("node-silent", silent, "no status response from "+c.names(silent),
 			"Upstream corosync does not support status queries. A corosync-go node that does not respond is probably overloaded.",
@@ -103,16 +100,7 @@ func (c *Cluster) checkMembership(add adder) {
 			break
 		}
 	}
-	recent := 0
-	for _, x := range c.Changes {
-		if len(x.Left) > 0 && c.Time.Sub(x.Time) < restlessTime {
-			recent++
-		}
-	}
-	if recent >= restlessRings {
-		add("restless", nil, fmt.Sprintf("membership is flapping: the ring lost a member %d times in 10 minutes", recent),
-			"Each membership change pauses message delivery and may cause a failover.", "Find the affected node in the list of membership changes, and check its load and network.")
-	}
+	c.checkFlapping(add)
 }
 
 // checkStandstill names the nodes that may hold the token: a daemon that does nothing does not answer pings either.
@@ -146,57 +134,39 @@ func words(quorate bool) string {
 	return "no quorum"
 }
 
-// checkSettings compares the configuration of all nodes.
-func (c *Cluster) checkSettings(add adder) {
-	own := c.Node(c.Here)
-	if own == nil {
-		return
-	}
-	for _, n := range c.Nodes {
-		if !n.Answers || n == own {
-			continue
-		}
-		var keys []string
-		for _, m := range []map[string]string{own.keys, n.keys} {
-			for key := range m {
-				config := strings.HasPrefix(key, "totem.") || strings.HasPrefix(key, "quorum.") || strings.HasPrefix(key, "nodelist.")
-				if config && own.keys[key] != n.keys[key] && !slices.Contains(keys, key) {
-					keys = append(keys, key)
-				}
-			}
-		}
-		if len(keys) == 0 {
-			continue
-		}
-		slices.Sort(keys)
-		var texts []string
-		for _, key := range keys[:min(len(keys), 3)] {
-			texts = append(texts, fmt.Sprintf("%s is %q on %s and %q on %s", key, own.keys[key], own.Name, n.keys[key], n.Name))
-		}
-		if len(keys) > len(texts) {
-			texts = append(texts, fmt.Sprintf("and %d more", len(keys)-len(texts)))
-		}
-		add("settings-differ", []uint32{own.ID, n.ID}, strings.Join(texts, "; "),
-			"Nodes with different settings may react differently to the same failure.", "Copy the same corosync.conf to all nodes, then run: corosync-cfgtool -R")
-	}
-}
+const findingsPrefix = "runtime.findings."
 
-// checkNodes passes on what each daemon has found at home, and looks at its pace.
+// checkNodes passes on the findings of each daemon, and counts its recent scheduling delays.
 func (c *Cluster) checkNodes(add adder) {
+	var reports []string
+	nodes, answering := map[string][]uint32{}, 0
 	for _, n := range c.Nodes {
 		late := 0
 		for _, key := range slices.Sorted(maps.Keys(n.keys)) {
-			if strings.HasPrefix(key, "stats.schedmiss.") {
+			if strings.HasPrefix(key, "stats.schedmiss.") && c.Time.Sub(time.UnixMilli(int64(number(n.keys[key])))) < restlessTime {
 				late++
 			}
-			if id, ok := strings.CutPrefix(key, "runtime.findings."); ok {
-				parts := append(strings.SplitN(n.keys[key], " | ", 3), "", "")
-				add(id, []uint32{n.ID}, parts[0], parts[1], parts[2])
+			if id, ok := strings.CutPrefix(key, findingsPrefix); ok {
+				report := id + " | " + n.keys[key]
+				if nodes[report] == nil {
+					reports = append(reports, report)
+				}
+				nodes[report] = append(nodes[report], n.ID)
 			}
 		}
-		if late >= slowTurns {
-			add("late", []uint32{n.ID}, fmt.Sprintf("%s: the daemon missed its scheduling deadline %d times", n.Name, late),
-				"Other nodes may declare it failed.", "Give the node more CPU time or raise totem.token. To list the pauses, run: corosync-cmapctl -m stats stats.schedmiss.")
+		if n.Answers {
+			answering++
 		}
+		if late >= slowTurns {
+			add("late", []uint32{n.ID}, fmt.Sprintf("%s: the daemon missed its scheduling deadline %d times in 10 minutes", n.called(), late),
+				"Other nodes may declare it failed.", "Give the node more CPU time or raise totem.token. The finding clears 10 minutes later, or with: corosync-cmapctl -C schedmiss")
+		}
+	}
+	for _, report := range reports {
+		parts := append(strings.SplitN(report, " | ", 4), "", "")
+		if len(nodes[report]) < answering {
+			parts[1] += " (on " + c.names(nodes[report]) + ")"
+		}
+		add(parts[0], nodes[report], parts[1], parts[2], parts[3])
 	}
 }

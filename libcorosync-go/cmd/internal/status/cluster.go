@@ -1,6 +1,11 @@
 package status
 
-import "time"
+import (
+	"iter"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/view"
+)
 
 // Cluster is the state of all nodes at one moment. Its JSON form is that of corosync-status --json,
 // which corosync-status(8) describes.
@@ -22,6 +27,13 @@ type Cluster struct {
 	Changes  []Change  `json:"changes"` // newest first, as this node has seen them
 	Findings []Finding `json:"findings"`
 	Services Services  `json:"services"`
+
+	// Health is "ok", "warning" or "critical".
+	Health    string          `json:"health"`
+	Device    *QuorumDevice   `json:"quorum_device"`
+	Incidents []view.Incident `json:"incidents"` // the latest of the local node, newest first
+
+	width int // of the terminal, or 0
 }
 
 // Node is a configured node.
@@ -53,6 +65,14 @@ type Node struct {
 
 	ServiceProblems []ServiceProblem `json:"service_problems"`
 
+	Version string `json:"version"`
+	Votes   uint32 `json:"votes"`
+	// Device is the state of the quorum device on a member; empty if there is none.
+	Device string `json:"quorum_device"`
+	// LeftCause and LeftAt say why and when a missing node left, if a member saw it.
+	LeftCause string     `json:"left_cause"`
+	LeftAt    *time.Time `json:"left_at"`
+
 	keys map[string]string
 }
 
@@ -76,6 +96,7 @@ type Link struct {
 
 	pings, pongs uint64
 	lately       bool // Lost is that of the last looks
+	measured     bool // by the daemon
 }
 
 // Group is a process group.
@@ -109,6 +130,35 @@ func (c *Cluster) Node(id uint32) *Node {
 		}
 	}
 	return nil
+}
+
+// key returns a key of the local node.
+func (c *Cluster) key(name string) string {
+	if here := c.Node(c.Here); here != nil {
+		return here.keys[name]
+	}
+	return ""
+}
+
+// nodesBy groups the nodes by a text, in the order of first appearance. It skips those whose text is empty.
+func (c *Cluster) nodesBy(text func(*Node) string) iter.Seq2[string, []uint32] {
+	return func(yield func(string, []uint32) bool) {
+		var order []string
+		groups := map[string][]uint32{}
+		for _, n := range c.Nodes {
+			if t := text(n); t != "" {
+				if groups[t] == nil {
+					order = append(order, t)
+				}
+				groups[t] = append(groups[t], n.ID)
+			}
+		}
+		for _, t := range order {
+			if !yield(t, groups[t]) {
+				return
+			}
+		}
+	}
 }
 
 func (c *Cluster) members() (count int) {

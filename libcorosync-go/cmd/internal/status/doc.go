@@ -3,6 +3,8 @@
 //	Source   asks all nodes through the cluster, and makes a [Cluster] of their answers
 //	services what programs keep in the SA Forum services
 //	check    findings: what will hurt, why, and what to do
+//	severity ranks them; mute and plugin build on that
+//	incidents, stop, bundle: the history, --ok-to-stop and --bundle
 //	text     the view as tables; live shows them again and again
 //	web      the same as a page
 package status

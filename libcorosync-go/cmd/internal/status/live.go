@@ -7,6 +7,7 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 )
 
 // live shows the view in the terminal until q is pressed.
@@ -22,7 +23,9 @@ func (r *runner) live(ctx context.Context) error {
 type screen struct {
 	ctx    context.Context
 	look   func(context.Context) (*Cluster, error)
-	text   string
+	last   *Cluster
+	err    error // why last is stale
+	width  int
 	height int
 	top    int // lines that are scrolled away
 }
@@ -45,7 +48,7 @@ func (s screen) Init() tea.Cmd { return s.next }
 func (s screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch m := msg.(type) {
 	case tea.WindowSizeMsg:
-		s.height = m.Height
+		s.width, s.height = m.Width, m.Height
 	case tea.KeyPressMsg:
 		switch m.String() {
 		case "q", "esc", "ctrl+c":
@@ -56,24 +59,47 @@ func (s screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			s.top = max(s.top-1, 0)
 		}
 	case seen:
-		var b strings.Builder
-		if m.err != nil {
-			b.WriteString("Cannot query the daemon: " + m.err.Error() + "\n")
-		} else {
-			m.c.Text(&b)
-			if len(m.c.Findings) == 0 {
-				b.WriteString("\nall health checks passed\n")
-			}
+		if s.err = m.err; m.err == nil {
+			s.last = m.c
 		}
-		s.text = b.String()
 		return s, tea.Tick(second, func(time.Time) tea.Msg { return s.next() })
 	}
 	return s, nil
 }
 
+// text has the findings first, so that they are visible without scrolling.
+func (s screen) text() string {
+	var b strings.Builder
+	var c Cluster
+	if s.last != nil {
+		c = *s.last
+	}
+	if c.width = s.width; s.err != nil {
+		c.paragraph(&b, "", "Cannot query the daemon: "+s.err.Error())
+	}
+	if s.last == nil {
+		return b.String()
+	}
+	if s.err != nil {
+		c.paragraph(&b, "", "STALE: what follows is from "+c.Time.Format(dateLayout)+".")
+		c.Health = "unknown"
+	} else {
+		c.paragraph(&b, "", c.Time.Format(dateLayout))
+	}
+	c.summaryText(&b)
+	c.findingsText(&b, c.Findings, true)
+	b.WriteString("\n")
+	c.tables(&b)
+	c.findingsText(&b, c.active(), false)
+	if s.width > 0 {
+		return ansi.Hardwrap(b.String(), s.width, true)
+	}
+	return b.String()
+}
+
 // View draws the part of the text that fits.
 func (s screen) View() tea.View {
-	lines := strings.Split(strings.TrimRight(s.text, "\n"), "\n")
+	lines := strings.Split(strings.TrimRight(s.text(), "\n"), "\n")
 	s.top = min(s.top, max(len(lines)-1, 0))
 	lines = lines[s.top:]
 	if room := s.height - 2; s.height > 0 && len(lines) > room {

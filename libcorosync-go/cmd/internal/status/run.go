@@ -1,12 +1,16 @@
 package status
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/signal"
+	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -35,39 +39,65 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.BoolFlag{Name: "check", Usage: "print failed health checks only; exit 1 if any fail"},
 			&cli.BoolFlag{Name: "watch", Aliases: []string{"w"}, Usage: "refresh every second (with --json: one line per update)"},
 			&cli.StringFlag{Name: "web", Usage: "serve a status page on `ADDRESS`, such as " + DefaultAddress},
+			&cli.BoolFlag{Name: "incidents", Usage: "print the incident history: why nodes left, and near misses"},
+			&cli.BoolFlag{Name: "nagios", Usage: "report as a monitoring plugin: exit 0 OK, 1 warning, 2 critical, 3 unknown"},
+			&cli.BoolFlag{Name: "ok-to-stop", Usage: "exit 0 if this node can stop without loss of quorum or data"},
+			&cli.StringFlag{Name: "mute", Usage: "mute the health check `ID` on all nodes"},
+			&cli.StringFlag{Name: "unmute", Usage: "end the mute of the health check `ID`"},
+			&cli.StringFlag{Name: "bundle", Usage: "write a support bundle without keys to `FILE`, a .tar.gz"},
+			&cli.StringSliceFlag{Name: "node", Usage: "apply --incidents, --ok-to-stop, --mute or --unmute to this `NODE`, by name or ID"},
+			&cli.DurationFlag{Name: "since", Usage: "with --incidents: only those of the last `DURATION`"},
+			&cli.DurationFlag{Name: "for", Value: 24 * time.Hour, Usage: "with --mute: for this `DURATION`; 0 is without end"},
+			&cli.DurationFlag{Name: "wait", Usage: "retry for at most `DURATION` until the cluster is healthy or the check passes"},
 			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "wait at most `DURATION` for the cluster"},
+		},
+		OnUsageError: func(_ *cli.Context, err error, _ bool) error {
+			return failure(slices.ContainsFunc(os.Args, func(arg string) bool { return strings.TrimLeft(arg, "-") == "nagios" }), fmt.Errorf("%w; see --help", err))
 		},
 		Action: func(c *cli.Context) error {
 			if c.NArg() > 0 {
-				return cli.Exit(fmt.Sprintf("corosync-status: unexpected argument %q; see --help", c.Args().First()), 2)
+				return failure(c.Bool("nagios"), fmt.Errorf("unexpected argument %q; see --help", c.Args().First()))
 			}
 			ctx, stop := signal.NotifyContext(c.Context, syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
-			r := runner{stdout: stdout, timeout: c.Duration("timeout")}
+			r := runner{stdout: stdout, stderr: stderr, width: terminalWidth(stdout), timeout: c.Duration("timeout"), wait: c.Duration("wait")}
 			defer r.source.Close()
-			var err error
-			switch {
-			case c.String("web") != "":
-				err = r.web(ctx, c.String("web"))
-			case c.Bool("watch") && c.Bool("json"):
-				err = r.stream(ctx)
-			case c.Bool("watch"):
-				err = r.live(ctx)
-			default:
-				err = r.once(ctx, c.Bool("json"), c.Bool("check"))
-			}
+			err := r.run(ctx, c)
 			var exit cli.ExitCoder
 			if err == nil || errors.As(err, &exit) {
 				return err
 			}
-			return cli.Exit("corosync-status: "+err.Error(), 2)
+			return failure(c.Bool("nagios"), err)
 		},
 	}
 }
 
+// failure ends the tool with status 2, which a monitoring plugin may not use for its own errors.
+func failure(plugin bool, err error) error {
+	if plugin {
+		return cli.Exit("corosync-status: "+printable(err.Error()), pluginUnknown)
+	}
+	return cli.Exit("corosync-status: "+printable(err.Error()), 2)
+}
+
+var (
+	errNotRunning = errors.New("corosync-go is not running on this node; with upstream corosync, use corosync-quorumtool")
+	errDenied     = errors.New("permission denied: run as root, or see uidgid in corosync.conf(5)")
+	errShmFull    = errors.New("/dev/shm is full, so no client can connect; delete unused files there, or enlarge it")
+	errNoResponse = errors.New("the daemon does not respond")
+)
+
+// unavailable reports whether the daemon serves no client.
+func unavailable(err error) bool {
+	return errors.Is(err, errNotRunning) || errors.Is(err, errNoResponse) || errors.Is(err, errShmFull)
+}
+
 type runner struct {
 	stdout  io.Writer
+	stderr  io.Writer
+	width   int // of the terminal, or 0
 	timeout time.Duration
+	wait    time.Duration
 	source  Source
 }
 
@@ -80,6 +110,9 @@ const (
 
 func (r *runner) look(ctx context.Context) (c *Cluster, err error) {
 	err = r.within(ctx, func(ctx context.Context) error { c, err = r.source.Look(ctx); return err })
+	if c != nil {
+		c.width = r.width
+	}
 	return c, err
 }
 
@@ -89,16 +122,22 @@ func (r *runner) within(ctx context.Context, ask func(context.Context) error) er
 	defer cancel()
 	err := ask(ctx)
 	if errors.Is(err, view.ErrNotRunning) {
-		return errors.New("corosync-go is not running on this node; with upstream corosync, use corosync-quorumtool")
+		return errNotRunning
+	}
+	if errors.Is(err, syscall.ENOSPC) {
+		return errShmFull
 	}
 	if errors.Is(err, cserr.Access) {
-		return errors.New("permission denied: run as root, or see uidgid in corosync.conf(5)")
+		return errDenied
+	}
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("%w within %v: %w", errNoResponse, r.timeout, err)
 	}
 	return err
 }
 
 func (r *runner) once(ctx context.Context, asJSON, check bool) error {
-	if !check {
+	if !check && r.wait == 0 {
 		begin := time.Now()
 		if err := r.within(ctx, r.source.Count); err != nil {
 			return err
@@ -107,34 +146,46 @@ func (r *runner) once(ctx context.Context, asJSON, check bool) error {
 			return nil
 		}
 	}
-	c, err := r.look(ctx)
+	good := func(c *Cluster) bool { return check && len(c.active()) == 0 || !check && (r.wait == 0 || c.settled()) }
+	c, err := r.await(ctx, good)
 	if err != nil {
 		return err
 	}
 	switch {
 	case asJSON && check:
-		err = r.encode(c.Findings, "  ")
+		err = r.encode(c.active(), "  ")
 	case asJSON:
 		err = r.encode(c, "  ")
-	case check && len(c.Findings) == 0:
+	case check && good(c):
 		fmt.Fprintln(r.stdout, "all health checks passed")
+		c.findingsText(r.stdout, c.Findings, true) // the muted ones
 	case check:
 		var b strings.Builder
-		c.findingsText(&b)
+		c.findingsText(&b, c.Findings, false)
 		fmt.Fprint(r.stdout, strings.TrimPrefix(b.String(), "\n"))
 	default:
 		c.Text(r.stdout)
 	}
-	if err == nil && check && len(c.Findings) > 0 {
+	if err == nil && !good(c) {
 		return cli.Exit("", 1)
 	}
 	return err
 }
 
+// upperControls are the control characters that encoding/json leaves as they are.
+var upperControls = regexp.MustCompile(`[\x{7f}-\x{9f}]`)
+
 func (r *runner) encode(v any, indent string) error {
-	e := json.NewEncoder(r.stdout)
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
 	e.SetIndent("", indent)
-	return e.Encode(v)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	_, err := io.WriteString(r.stdout, upperControls.ReplaceAllStringFunc(b.String(), func(c string) string {
+		return fmt.Sprintf(`\u%04x`, []rune(c)[0])
+	}))
+	return err
 }
 
 // stream prints one line of JSON a second.

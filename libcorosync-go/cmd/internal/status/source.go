@@ -12,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
@@ -26,9 +27,9 @@ var patterns = slices.Concat([]string{
 	"runtime.totem.unheard", "stats.srp.mtt_rx_token", "stats.schedmiss.*.timestamp",
 	"stats.knet.node*.link*.enabled", "stats.knet.node*.link*.connected", "stats.knet.node*.link*.latency_ave",
 	"stats.knet.node*.link*.mtu", "stats.knet.node*.link*.tx_ping_packets", "stats.knet.node*.link*.rx_pong_packets",
-	"stats.knet.node*.link*.down_count",
+	"stats.knet.node*.link*.down_count", "stats.links.*", "stats.daemon.version", absencePattern, ipcmsg.MutePrefix + "*",
 	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued", problem.Pattern,
-}, counters, upgrade.Keys, upgrade.LocalKeys)
+}, counters, stopPatterns, upgrade.Keys, upgrade.LocalKeys)
 
 // Source looks at the cluster again and again. The zero value is ready.
 type Source struct {
@@ -122,14 +123,14 @@ func (s *Source) Look(ctx context.Context) (*Cluster, error) {
 		s.Close()
 		return nil, err
 	}
-	if s.votes != nil {
-		if info, err := s.votes.Info(ctx, here); err == nil {
-			c.Votes, c.Needed, c.Expected = info.TotalVotes, info.Quorum, info.ExpectedVotes
-		}
+	if c.Incidents, err = s.incidents(ctx, recentIncidents); err != nil {
+		s.Close()
+		return nil, err
 	}
+	s.readVotes(ctx, c)
 	c.Services = askServices(ctx)
 	c.readUpgrades()
-	c.Findings = c.check()
+	c.assess()
 	s.before = c
 	return c, nil
 }
@@ -155,7 +156,7 @@ func (s *Source) listGroups(ctx context.Context) ([]Group, error) {
 
 // assemble makes one picture of the answers. here is the node that was asked.
 func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
-	c := &Cluster{Time: now, Here: here, Nodes: []*Node{}, Changes: []Change{}}
+	c := &Cluster{Time: now, Here: here, Nodes: []*Node{}, Changes: []Change{}, Incidents: []view.Incident{}}
 	var own *view.View
 	for i := range answers {
 		if answers[i].Node == here {
@@ -179,6 +180,7 @@ func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
 		n.Member = slices.Contains(own.Members, n.ID)
 	}
 	slices.SortFunc(c.Nodes, func(a, b *Node) int { return cmp.Compare(a.ID, b.ID) })
+	c.readAbsences()
 	for _, x := range slices.Backward(own.Changes) {
 		c.Changes = append(c.Changes, Change{
 			Time: now.Add(-time.Duration(x.Ago) * time.Millisecond), Ring: x.Ring, Members: list(x.Members), Joined: list(x.Joined),
@@ -224,6 +226,7 @@ const knetNode = "stats.knet.node"
 // fill takes what a node has told about itself.
 func (n *Node) fill(a *view.View) {
 	n.Answers, n.Quorate, n.Ring, n.Members, n.keys = true, a.Quorate, a.Ring, list(a.Members), a.Keys
+	n.Version = a.Keys["stats.daemon.version"]
 	n.readServiceProblems()
 	n.Rotation = float64(number(a.Keys["stats.srp.mtt_rx_token"]))
 	for key, value := range a.Keys {
@@ -242,7 +245,9 @@ func (n *Node) fill(a *view.View) {
 		get := func(what string) uint64 { return number(a.Keys[link+what]) }
 		l.Up, l.Latency, l.MTU = get("connected") != 0, uint32(get("latency_ave")), uint32(get("mtu"))
 		l.Downs, l.pings, l.pongs = uint32(get("down_count")), get("tx_ping_packets"), get("rx_pong_packets")
-		if l.Downs == 0 {
+		if loss, ok := a.Keys[strings.Replace(link, "knet", "links", 1)+"ping_loss"]; ok {
+			l.Lost, l.lately, l.measured = float64(number(loss))/100, true, true
+		} else if l.Downs == 0 {
 			l.Lost = part(l.pings, l.pongs)
 		}
 		n.Links = append(n.Links, l)
@@ -296,7 +301,7 @@ func (s *Source) loss(c *Cluster) {
 			l := &n.Links[i]
 			w := way{n.ID, l.To, l.Number}
 			now[w] = count{l.pings, l.pongs, l.Downs}
-			if len(s.pings) == 0 {
+			if len(s.pings) == 0 || l.measured {
 				continue
 			}
 			if last := s.pings[len(s.pings)-1][w]; !l.Up || last.downs != l.Downs {

@@ -89,7 +89,7 @@ func TestFindings(t *testing.T) {
 		{"settings-differ", func(v []view.View) []view.View { v[2].Keys["totem.token"] = "3000"; return v }},
 		{"late", func(v []view.View) []view.View {
 			for _, n := range []string{"0", "1", "2"} {
-				v[1].Keys["stats.schedmiss."+n+".timestamp"] = "1"
+				v[1].Keys["stats.schedmiss."+n+".timestamp"] = fmt.Sprint(noon.UnixMilli())
 			}
 			return v
 		}},
@@ -117,6 +117,9 @@ func TestFindings(t *testing.T) {
 	manual, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "packaging", "man", "corosync-status.8"))
 	if err != nil {
 		t.Fatal(err)
+	}
+	for id := range severities {
+		seen[id] = true
 	}
 	for id := range seen {
 		if !strings.Contains(string(manual), "\n.It "+id+"\n") {
@@ -174,10 +177,16 @@ func TestText(t *testing.T) {
 	c := assemble(healthy(), 1, noon)
 	c.Groups = []Group{{"\x1b[2Jevil", []Member{{1, 7}}}}
 	c.Services = Services{Locks: []Lock{{"\x1b[2Jevil", []Want{{0, true}}, []Want{{1, false}}}}, Queues: make([]Queue, shownThings+1)}
+	c.Name, c.Nodes[2].Name, c.Nodes[2].Member, c.Nodes[0].Version = "\x1b]0;x\a", "\u009b2J\x1b", false, "\x1b"
+	c.Incidents = []view.Incident{{Summary: "\x1b[2J"}}
+	c.assess()
 	c.Nodes[1].Clients = []Client{{"x\ty\x07", 3}}
 	var b strings.Builder
 	c.Text(&b)
-	if strings.ContainsAny(b.String(), "\x1b\x07") || !strings.Contains(b.String(), "3 events queued") {
+	if err := (&runner{stdout: &b}).encode(c, ""); err != nil {
+		t.Fatal(err)
+	}
+	if strings.ContainsAny(b.String(), "\x1b\x07\u009b") || !strings.Contains(b.String(), "3 events queued") {
 		t.Errorf("%q", b.String())
 	}
 	for _, want := range []string{"orphaned", "a (shared)", "1 more"} {
@@ -236,7 +245,7 @@ func TestWeb(t *testing.T) {
 	if len(status.Cluster.Nodes) != 3 || status.Cluster.Name != "demo" {
 		t.Errorf("%+v", status.Cluster)
 	}
-	for _, path := range []string{"/", "/page.js", "/style.css", "/icon.svg", "/history.json"} {
+	for _, path := range []string{"/", "/page.js", "/timeline.js", "/style.css", "/icon.svg", "/history.json"} {
 		body, resp := get(path, "")
 		if resp.StatusCode != 200 || !strings.Contains(resp.Header.Get("Content-Security-Policy"), "default-src 'self'") {
 			t.Errorf("%s: %s %v", path, resp.Status, resp.Header)

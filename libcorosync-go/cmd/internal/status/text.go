@@ -7,6 +7,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 )
 
 // Limits of what is shown as text. JSON has all.
@@ -17,16 +19,15 @@ const (
 
 // Text writes the view as tables.
 func (c *Cluster) Text(w io.Writer) {
-	fmt.Fprintf(w, "%s: %s, %d of %d nodes", cmp.Or(c.Name, "cluster"), words(c.Quorate), c.members(), len(c.Nodes))
-	if c.Expected > 0 {
-		fmt.Fprintf(w, ", %d of %d votes (%d needed)", c.Votes, c.Expected, c.Needed)
-	}
-	fmt.Fprintf(w, ", %s", c.Transport)
-	if c.Still {
-		fmt.Fprint(w, "; RING STALLED")
-	}
-	fmt.Fprint(w, "\n\n")
+	c.summaryText(w)
+	fmt.Fprintln(w)
+	c.tables(w)
+	c.findingsText(w, c.Findings, false)
+}
+
+func (c *Cluster) tables(w io.Writer) {
 	c.nodesTable(w)
+	c.softwareText(w)
 	c.linksTable(w)
 	if len(c.Groups) > 0 {
 		t := table(w, "GROUP", "MEMBER NODES")
@@ -40,7 +41,9 @@ func (c *Cluster) Text(w io.Writer) {
 		t.Flush()
 	}
 	c.servicesTables(w)
-	if len(c.Changes) > 0 {
+	if len(c.Incidents) > 0 {
+		c.incidentsTable(w)
+	} else if len(c.Changes) > 0 {
 		t := table(w, "RING", "FORMED", "OUTAGE", "CHANGE", "REASON")
 		for _, x := range c.Changes[:min(len(c.Changes), shownChanges)] {
 			var what []string
@@ -50,11 +53,10 @@ func (c *Cluster) Text(w io.Writer) {
 			if len(x.Left) > 0 {
 				what = append(what, "- "+c.names(x.Left))
 			}
-			row(t, x.Ring, x.Time.Format(time.TimeOnly), (time.Duration(x.Took) * time.Millisecond).String(), cmp.Or(strings.Join(what, "  "), "same members"), x.Reason)
+			row(t, x.Ring, x.Time.Format(time.DateTime), (time.Duration(x.Took) * time.Millisecond).String(), cmp.Or(strings.Join(what, "  "), "same members"), x.Reason)
 		}
 		t.Flush()
 	}
-	c.findingsText(w)
 }
 
 func table(w io.Writer, heads ...string) *tabwriter.Writer {
@@ -63,24 +65,25 @@ func table(w io.Writer, heads ...string) *tabwriter.Writer {
 	return t
 }
 
-func row(w io.Writer, cells ...string) { fmt.Fprintln(w, strings.Join(cells, "\t")) }
-
-// printable keeps a name of a program from writing to the terminal.
-func printable(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f {
-			return '.'
-		}
-		return r
-	}, s)
+func row(w io.Writer, cells ...string) {
+	safe := make([]string, len(cells))
+	for i, cell := range cells {
+		safe[i] = printable(cell)
+	}
+	fmt.Fprintln(w, strings.Join(safe, "\t"))
 }
+
+// printable keeps a name from writing to the terminal.
+func printable(s string) string { return tool.Printable(s) }
 
 func (c *Cluster) nodesTable(w io.Writer) {
 	t := table(w, "NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "RETRANS/S", "CLIENTS")
 	for _, n := range c.Nodes {
 		state := "member"
 		if !n.Member {
-			state = "missing"
+			if state = "missing"; n.stopped() {
+				state = "stopped"
+			}
 		}
 		if !n.Answers {
 			row(t, decimal(n.ID), n.Name, state, "-", "-", "-", "-", "-", "-")
@@ -179,16 +182,4 @@ func (n *Node) way(to uint32, number int) string {
 		return fmt.Sprintf("%.2f ms", float64(l.Latency)/1000)
 	}
 	return "-"
-}
-
-func (c *Cluster) findingsText(w io.Writer) {
-	for _, f := range c.Findings {
-		fmt.Fprintf(w, "\n%s: %s\n", f.ID, f.What)
-		if f.Why != "" {
-			fmt.Fprintf(w, "    %s\n", f.Why)
-		}
-		if f.Do != "" {
-			fmt.Fprintf(w, "    %s\n", f.Do)
-		}
-	}
 }

@@ -21,10 +21,14 @@ var page embed.FS
 // kept is how many views the page gets for its charts: ten minutes.
 const kept = 600
 
+// staleAfter is the age from which the page marks its data, even if the query has not timed out yet.
+const staleAfter = 4 * time.Second
+
 // board has the last view, and numbers of those before.
 type board struct {
 	mu      sync.Mutex
 	last    *Cluster
+	takenAt time.Time
 	problem string
 	history []sample
 }
@@ -104,7 +108,7 @@ func (b *board) take(c *Cluster, err error) {
 		b.problem = err.Error()
 		return
 	}
-	b.last, b.problem = c, ""
+	b.last, b.problem, b.takenAt = c, "", time.Now()
 	s := sample{Time: c.Time.UnixMilli(), Latency: map[string]float64{}, Sent: map[string]float64{}}
 	for _, n := range c.Nodes {
 		if !n.Answers {
@@ -126,10 +130,14 @@ func (b *board) take(c *Cluster, err error) {
 func (b *board) status(w http.ResponseWriter, _ *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	problem := b.problem
+	if problem == "" && b.last != nil && time.Since(b.takenAt) > staleAfter {
+		problem = errNoResponse.Error()
+	}
 	answer(w, struct {
 		Problem string   `json:"problem"`
 		Cluster *Cluster `json:"cluster"`
-	}{b.problem, b.last})
+	}{problem, b.last})
 }
 
 func (b *board) past(w http.ResponseWriter, _ *http.Request) {

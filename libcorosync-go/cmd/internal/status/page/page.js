@@ -45,17 +45,30 @@ const marked = (text, kind) => make("td", { class: kind }, text);
 const short = (name, most) => name.length > most ? `${name.slice(0, most - 1)}\u2026` : name;
 const clock = time => new Date(time).toLocaleTimeString();
 const nameOf = (c, id) => (c.nodes.find(n => n.id === id) || {}).name || `node ${id}`;
-const duration = ms => ms < 1000 ? `${ms} ms` : `${(ms / 1000).toFixed(1)} s`;
+const duration = ms => ms < 1000 ? `${ms} ms` : ms < 120000 ? `${(ms / 1000).toFixed(1)} s`
+	: ms < 7200000 ? `${Math.round(ms / 60000)} min` : `${(ms / 3600000).toFixed(1)} h`;
 const names = (c, ids) => ids.map(id => nameOf(c, id)).join(", ");
 
-function drawState(c, problem) {
+function drawState(c) {
 	const members = c.nodes.filter(n => n.member).length;
 	at("name").textContent = c.name || "Corosync";
-	document.title = `${c.quorate ? "" : "NO QUORUM "}${c.name || "Corosync"}`;
+	// Green means that nothing is missing or failing, muted or not.
+	const complete = members === c.nodes.length && !c.findings.some(f => f.muted && f.severity !== "info");
+	const [word, kind] = !c.quorate ? ["NO QUORUM", "bad"] : c.health === "critical" ? ["CRITICAL", "bad"]
+		: c.health === "warning" ? ["WARNING", "warn"] : complete ? ["Healthy", "good"] : ["Maintenance", "planned"];
+	document.title = `${kind === "good" ? "" : `${word} `}${c.name || "Corosync"}`;
 	const votes = c.votes_expected ? `, ${c.votes} of ${c.votes_expected} votes` : "";
-	at("state").className = problem || !c.quorate || c.still ? "bad" : "good";
-	at("state").textContent = problem ? `Cannot query the daemon: ${problem}`
-		: `${c.quorate ? "quorate" : "no quorum"}, ${members} of ${c.nodes.length} nodes${votes}${c.still ? "; ring stalled" : ""}`;
+	at("state").className = kind;
+	at("state").textContent = `${word}: ${c.quorate ? "quorate, " : ""}${members} of ${c.nodes.length} nodes${votes}${c.still ? "; ring stalled" : ""}`;
+}
+
+let drawnAt = null; // the time of the data on the page
+
+function drawStale(why) {
+	document.body.classList.add("stale");
+	document.title = `STALE ${at("name").textContent}`;
+	at("state").className = "bad";
+	at("state").textContent = drawnAt ? `STALE: the data below is from ${dated(drawnAt)}. ${why}` : why;
 }
 
 // worst is the state of all links between two nodes, in both directions.
@@ -104,15 +117,17 @@ function drawRing(c) {
 }
 
 function drawNodes(c) {
-	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Clients"], c.nodes.map(n => {
-		const state = marked(n.member ? "member" : "missing", n.member ? "good" : "bad");
-		if (!n.answers) return [nameOf(c, n.id), state, ...Array(6).fill("-")];
+	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Version", "Clients"], c.nodes.map(n => {
+		const state = n.member ? marked("member", "good") : planned(n.left_cause) ? marked("stopped", "planned") : marked("missing", "bad");
+		if (!n.answers) return [nameOf(c, n.id), state, ...Array(7).fill("-")];
 		const programs = {};
 		for (const p of n.clients) programs[p.program] = (programs[p.program] || 0) + 1;
 		const clients = Object.entries(programs).map(([name, count]) => count > 1 ? `${name} x${count}` : name).join(", ");
 		return [nameOf(c, n.id), state, marked(n.quorate ? "yes" : "no", n.quorate ? "good" : "bad"), n.ring, `${n.rotation_ms} ms`,
-			Math.round(n.sent_per_second), Math.round(n.sent_again_per_second), make("td", { class: "long" }, clients || "none")];
+			Math.round(n.sent_per_second), Math.round(n.sent_again_per_second), n.version || "-", make("td", { class: "long" }, clients || "none")];
 	}));
+	const d = c.quorum_device, states = Object.entries(Object.groupBy(c.nodes.filter(n => n.quorum_device), n => n.quorum_device));
+	fill("device", d && `Quorum device ${d.model} ${d.host}, ${d.votes} vote(s): ${states.map(([s, on]) => `${s} on ${names(c, on.map(n => n.id))}`).join("; ")}`);
 }
 
 // map shows a link of a large cluster without words: a row for each node, a column for each other one.
@@ -162,14 +177,16 @@ function drawLinks(c) {
 function drawFindings(c) {
 	if (c.findings.length === 0) return fill("findings", make("p", { class: "good" }, "All health checks passed."));
 	fill("findings", make("dl", {}, ...c.findings.flatMap(f => [
-		make("dt", {}, f.what), make("dd", {}, f.why, make("br"), f.do),
+		make("dt", {}, make("span", { class: `badge ${f.muted ? "soft" : { critical: "bad", warning: "warn" }[f.severity] || "planned"}` },
+			f.muted ? `muted${f.muted_until ? ` until ${dated(f.muted_until)}` : ""}` : f.severity), ` ${f.what}`),
+		make("dd", {}, f.why, make("br"), f.do, make("span", { class: "soft" }, ` (${f.id})`)),
 	])));
 }
 
 function drawChanges(c) {
 	table("changes", ["Time", "Ring", "Outage", "Change", "Reason"], c.changes.map(x => {
 		const what = [x.joined.length ? `+ ${names(c, x.joined)}` : "", x.left.length ? `- ${names(c, x.left)}` : ""].filter(Boolean).join("  ");
-		return [clock(x.time), x.ring, duration(x.took_ms), what || "same members", make("td", { class: "long" }, x.reason)];
+		return [dated(x.time), x.ring, duration(x.took_ms), what || "same members", make("td", { class: "long" }, x.reason)];
 	}));
 }
 
@@ -225,22 +242,23 @@ function drawCharts(history) {
 async function look() {
 	let status, history;
 	try {
-		const get = async path => (await fetch(path)).json();
+		const get = async path => (await fetch(path, { signal: AbortSignal.timeout(3000) })).json();
 		[status, history] = await Promise.all([get("status.json"), get("history.json")]);
 	} catch (e) {
-		at("state").className = "bad";
-		at("state").textContent = "Lost the connection to corosync-status. The data below is stale.";
+		drawStale("Lost the connection to corosync-status.");
 	}
 	setTimeout(look, 1000);
 	if (!status) return;
 	const { problem, cluster } = status;
 	if (cluster) {
-		drawState(cluster, problem);
-		for (const draw of [drawRing, drawFindings, drawNodes, drawLinks, drawChanges, drawGroups, drawServices]) draw(cluster);
+		drawnAt = cluster.time;
+		if (!problem) {
+			document.body.classList.remove("stale");
+			drawState(cluster);
+		}
+		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawLinks, drawChanges, drawGroups, drawServices]) draw(cluster);
 		drawCharts(history);
-	} else if (problem) {
-		at("state").className = "bad";
-		at("state").textContent = problem;
 	}
+	if (problem) drawStale(`Cannot query the daemon: ${problem}`);
 }
 look();

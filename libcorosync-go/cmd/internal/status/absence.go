@@ -1,0 +1,105 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+const absencePattern = "stats.incidents.node*"
+
+// readAbsences takes from any member why a node is missing. The local node may have started after it left.
+func (c *Cluster) readAbsences() {
+	for _, n := range c.Nodes {
+		for _, witness := range c.Nodes {
+			prefix := "stats.incidents.node" + decimal(n.ID) + "."
+			cause, left := witness.keys[prefix+"cause"], time.Unix(int64(number(witness.keys[prefix+"left"])), 0)
+			if !n.Member && cause != "" && (n.LeftAt == nil || left.Sub(*n.LeftAt) > time.Minute || n.LeftCause == ipcmsg.CauseUnknown) {
+				n.LeftCause, n.LeftAt = cause, &left
+			}
+		}
+	}
+}
+
+// stopped reports whether an administrator has taken the node out.
+func (n *Node) stopped() bool { return n.LeftAt != nil && ipcmsg.Planned(n.LeftCause) }
+
+// absenceAdvice is what to do about a missing node, by the cause of its departure.
+var absenceAdvice = map[string]string{
+	ipcmsg.CauseCleanStop:        "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
+	ipcmsg.CauseDaemonExit:       "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
+	ipcmsg.CauseAdminRemoval:     "Start corosync there again, or remove the node from the nodelist.",
+	ipcmsg.CauseDaemonCrash:      "Start corosync there again. Its log and corosync-blackbox show why it died.",
+	ipcmsg.CauseConfigMismatch:   "Copy the current corosync.conf and authkey to that node, and restart corosync there.",
+	ipcmsg.CausePartialPartition: "Restore the paths that corosync-status --incidents names.",
+	ipcmsg.CausePacketLoss:       "Check the error counters of its interfaces (ip -s link) and of the switch.",
+	ipcmsg.CauseMTUBlackHole:     "Configure the same MTU on all interfaces and switches of the path.",
+}
+
+// localExplanations are findings of a node that explain why it reaches nobody.
+var localExplanations = []string{"loopback-address", "address-missing", "interface-down", "config-mismatch"}
+
+// checkAbsences reports the missing nodes, grouped by cause.
+func (c *Cluster) checkAbsences(add adder) {
+	var causes []string
+	nodes := map[string][]uint32{}
+	for _, n := range c.Nodes {
+		if n.Member {
+			continue
+		}
+		cause := n.LeftCause
+		if absenceAdvice[cause] == "" {
+			cause = ""
+		}
+		if nodes[cause] == nil {
+			causes = append(causes, cause)
+		}
+		nodes[cause] = append(nodes[cause], n.ID)
+	}
+	here, advice := c.Node(c.Here), ""
+	if here == nil {
+		return
+	}
+	if i := slices.IndexFunc(localExplanations, func(id string) bool { return here.keys[findingsPrefix+id] != "" }); i >= 0 &&
+		(c.members() == 1 || localExplanations[i] == "config-mismatch") {
+		advice = "Resolve " + localExplanations[i] + " first."
+	}
+	for _, cause := range causes {
+		const why = "The cluster tolerates fewer further failures."
+		what := "missing from the membership: " + c.names(nodes[cause])
+		switch {
+		case cause != "":
+			add("node-missing", nodes[cause], fmt.Sprintf("%s (%s)", what, strings.ReplaceAll(cause, "-", " ")), why, absenceAdvice[cause])
+		case len(nodes[cause]) == len(c.Nodes)-1 && here.deaf():
+			add("cut-off", []uint32{here.ID}, here.called()+" cannot reach any other node", "Either its network has failed or all other nodes are down.",
+				cmp.Or(advice, "Check that corosync runs on the other nodes, then the routes and firewalls between them."))
+		default:
+			add("node-missing", nodes[cause], what, why,
+				cmp.Or(advice, "Check that the host is up, and run corosync-status there. corosync-status --incidents shows the evidence."))
+		}
+	}
+}
+
+// checkFlapping counts recent membership changes that nobody planned.
+func (c *Cluster) checkFlapping(add adder) {
+	recent := 0
+	for i := range c.Incidents {
+		if x := &c.Incidents[i]; x.Failure() && c.Time.Sub(x.Time) < restlessTime {
+			recent++
+		}
+	}
+	for _, x := range c.Changes {
+		if len(c.Incidents) == 0 && len(x.Left) > 0 && c.Time.Sub(x.Time) < restlessTime { // a daemon of release 06049e7
+			recent++
+		}
+	}
+	if recent >= restlessRings {
+		add("restless", nil, fmt.Sprintf("membership is flapping: %d unplanned changes in 10 minutes", recent),
+			"Each membership change pauses message delivery and may cause a failover.",
+			"Remove the cause that corosync-status --incidents names. The finding clears 10 minutes later.")
+	}
+}

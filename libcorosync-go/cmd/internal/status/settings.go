@@ -1,0 +1,80 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// perNodeKeys may differ between nodes without harm.
+var perNodeKeys = []string{"totem.keyfile", "totem.udp_segmentation", "totem.crypto_model", "quorum.cancel_wait_for_all"}
+
+// settings returns the keys that should be equal on all nodes, with each nodelist entry under its node ID.
+//
+// The addresses of reachable nodes are left out. They evidently work, and behind 1:1 NAT each node lists its own private address.
+func (n *Node) settings(reachable map[string]bool) map[string]string {
+	shared := map[string]string{}
+	for key, value := range n.keys {
+		rest, listed := strings.CutPrefix(key, "nodelist.node.")
+		position, word, _ := strings.Cut(rest, ".")
+		id := n.keys["nodelist.node."+position+".nodeid"]
+		switch {
+		case listed && id != "":
+			if strings.HasSuffix(word, "_addr") && reachable[id] {
+				value = "set"
+			}
+			shared[word+" of node "+id] = value
+		case listed || (strings.HasPrefix(key, "totem.") || strings.HasPrefix(key, "quorum.")) && !slices.Contains(perNodeKeys, key):
+			shared[key] = value
+		}
+	}
+	return shared
+}
+
+// reachable returns the nodes to which every link has worked.
+func (c *Cluster) reachable() map[string]bool {
+	ids := map[string]bool{}
+	for _, n := range c.Nodes {
+		ids[decimal(n.ID)] = n.Member || n.stopped()
+	}
+	for _, n := range c.Nodes {
+		for _, l := range n.Links {
+			if to := c.Node(l.To); to != nil && to.Member && !l.Up && l.Downs <= 1 && !c.justJoined([]uint32{n.ID, l.To}, time.Minute) {
+				ids[decimal(l.To)] = false
+			}
+		}
+	}
+	return ids
+}
+
+// checkSettings compares the configuration of all nodes.
+func (c *Cluster) checkSettings(add adder) {
+	own := c.Node(c.Here)
+	if own == nil {
+		return
+	}
+	reachable := c.reachable()
+	ours := own.settings(reachable)
+	for _, n := range c.Nodes {
+		if !n.Answers || n == own {
+			continue
+		}
+		theirs, keys := n.settings(reachable), slices.Collect(maps.Keys(ours))
+		keys = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(keys, maps.Keys(theirs)))))
+		if keys = slices.DeleteFunc(keys, func(key string) bool { return ours[key] == theirs[key] }); len(keys) == 0 {
+			continue
+		}
+		var texts []string
+		for _, key := range keys[:min(len(keys), 3)] {
+			texts = append(texts, fmt.Sprintf("%s is %q on %s and %q on %s", key, ours[key], own.called(), theirs[key], n.called()))
+		}
+		if len(keys) > len(texts) {
+			texts = append(texts, fmt.Sprintf("and %d more", len(keys)-len(texts)))
+		}
+		add("settings-differ", []uint32{own.ID, n.ID}, strings.Join(texts, "; "),
+			"Nodes with different settings may react differently to the same failure.",
+			"Give these keys the same value in corosync.conf on all nodes, then run corosync-cfgtool -R. Restart a node whose log says that it cannot change them.")
+	}
+}
