@@ -3,6 +3,7 @@ package cfgtool
 import (
 	"context"
 	"math"
+	"strings"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cfg"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
@@ -173,12 +174,19 @@ func (r *run) reload(ctx context.Context) int {
 		return tool.Failure
 	}
 	defer c.Close()
+	peers := watchReloads(ctx)
+	defer peers.close()
 	if err := c.Reload(ctx); err != nil {
 		r.Errorf("Could not reload configuration. Error %s\n", tool.Text(err))
 		if cserr.From(err) == cserr.InvalidParam {
 			r.reloadErrors(ctx)
 		}
 		return tool.Code(err)
+	}
+	if failures := peers.failures(ctx); len(failures) > 0 {
+		r.Sayf("%s\n", strings.Join(failures, "\n"))
+		r.Errorf("Not all nodes have reloaded their configuration. Correct their files and reload again.\n")
+		return tool.Failure
 	}
 	r.Sayf("Done\n")
 	return r.reloadErrors(ctx)
