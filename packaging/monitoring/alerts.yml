@@ -1,11 +1,15 @@
 # Alerts on the metrics of corosync-exporter(8). Name this file under rule_files in prometheus.yml.
 # severity is critical where services are down or the next fault takes them down, and warning otherwise.
+# A node that its peers saw stop cleanly (corosync_node_stopped) raises only CorosyncNodeStopped, after an hour.
 groups:
   - name: corosync
     rules:
       - alert: CorosyncExporterDown
         # Any target that had metrics of corosync within a day, whatever its job is called.
-        expr: up == 0 and on (job, instance) last_over_time(corosync_up[1d])
+        expr: >-
+          up == 0 and on (job, instance) last_over_time(corosync_up[1d])
+          unless on (job, instance)
+          (last_over_time(corosync_node_local[1d]) == 1 and on (job, node) corosync_node_stopped == 1)
         for: 2m
         labels:
           severity: warning
@@ -16,7 +20,10 @@ groups:
             `systemctl status corosync-exporter` there and check that the firewall allows access to the port.
 
       - alert: CorosyncDown
-        expr: corosync_up == 0
+        expr: >-
+          corosync_up == 0
+          unless on (job, instance)
+          (last_over_time(corosync_node_local[1d]) == 1 and on (job, node) corosync_node_stopped == 1)
         for: 1m
         labels:
           severity: critical
@@ -24,8 +31,7 @@ groups:
           summary: corosync on {{ $labels.instance }} is not responding
           description: >-
             The daemon is down or stalled, or it denies the exporter access; http://{{ $labels.instance }}/ shows
-            the error. Check `systemctl status corosync` and the corosync log. Silence this alert during planned
-            maintenance.
+            the error. Check `systemctl status corosync` and the corosync log.
 
       - alert: CorosyncQuorumLost
         expr: corosync_quorate == 0
@@ -40,26 +46,38 @@ groups:
             are known to be powered off; otherwise you risk split brain.
 
       - alert: CorosyncNodeMissing
-        expr: corosync_node_member == 0
+        expr: corosync_node_member == 0 unless on (job, node) corosync_node_stopped == 1
         for: 2m
         labels:
           severity: critical
         annotations:
           summary: Node {{ $labels.node }} is missing from the membership of {{ $labels.instance }}
           description: >-
-            Check that {{ $labels.node }} is up, and run `systemctl status corosync` there. If corosync is running,
-            check the links with `corosync-cfgtool -n`. Remove a decommissioned node from the nodelist.
+            `corosync-status --incidents` shows why it left. Check that {{ $labels.node }} is up, and run
+            `corosync-status --check` there. Remove a decommissioned node from the nodelist.
+
+      - alert: CorosyncNodeStopped
+        expr: max by (job, node) (corosync_node_stopped) == 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} was stopped over an hour ago
+          description: >-
+            The cluster tolerates fewer failures meanwhile. Start corosync there when the maintenance is over, or
+            remove the node from the nodelist.
 
       - alert: CorosyncQuorumDeviceLost
-        expr: corosync_qdevice_alive == 0
+        # corosync-qdevice stays alive when it loses corosync-qnetd, but stops voting.
+        expr: corosync_qdevice_alive == 0 or corosync_qdevice_votes == 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: The quorum device of {{ $labels.instance }} is not responding
+          summary: The quorum device of {{ $labels.instance }} is not voting
           description: >-
             Its votes are unavailable if a node fails. Run `corosync-qdevice-tool -s` on the node, and check that
-            the corosync-qnetd host is reachable.
+            corosync-qnetd is running and reachable.
 
       - alert: CorosyncLinkDown
         # A node that is away has no links, which is another alert.
@@ -93,14 +111,18 @@ groups:
             both nodes (`ip -s link`) and on the switch, and look for congestion and MTU mismatches.
 
       - alert: CorosyncRingChangesOften
-        expr: increase(corosync_totem_state_entered_total{state="operational"}[30m]) > 8
+        # The C daemon cannot tell planned changes apart, so all its rings count.
+        expr: >-
+          increase(corosync_unplanned_membership_changes_total[30m]) > 3
+          or increase(corosync_totem_state_entered_total{state="operational"}[30m]) > 8
+          unless on (job, instance) last_over_time(corosync_unplanned_membership_changes_total[30m])
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} saw {{ $value | humanize }} membership changes in 30 minutes"
           description: >-
-            The membership is flapping, and each change pauses message delivery. The corosync log shows which nodes
-            left and joined. Typical causes are node restarts, a faulty link and a token timeout that is too short.
+            The membership is flapping, and each change pauses message delivery. `corosync-status --incidents` shows
+            the causes. Typical ones are a faulty link, a paused host and a token timeout that is too short.
 
       - alert: CorosyncRetransmissions
         expr: >-

@@ -28,6 +28,25 @@ tests:
       - {expr: 'count by (alertname) (ALERTS)', eval_time: 30m}
       - {expr: 'count by (alertname) (ALERTS)', eval_time: 60m}
 
+  - name: a node is stopped for maintenance, and then forgotten
+    interval: 30s
+    input_series:
+      - {series: 'up{job="c",instance="n2:10405"}', values: 1x40 0x200}
+      - {series: 'corosync_up{job="c",instance="n2:10405"}', values: 1x10 0x29 stale}
+      - {series: 'corosync_node_local{job="c",instance="n2:10405",node="n2"}', values: 1x10 stale}
+      - {series: 'corosync_node_member{job="c",instance="n1:10405",node="n2"}', values: 1x10 0x230}
+      - {series: 'corosync_node_stopped{job="c",instance="n1:10405",node="n2"}', values: 0x10 1x230}
+      # Many planned restarts.
+      - {series: 'corosync_totem_state_entered_total{job="c",instance="n1:10405",state="operational"}', values: 0+1x240}
+      - {series: 'corosync_unplanned_membership_changes_total{job="c",instance="n1:10405"}', values: 0x240}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 15m}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 55m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - {labels: '{alertname="CorosyncNodeStopped"}', value: 1}
+
   - name: each fault has its alert
     interval: 30s
     input_series:

@@ -33,6 +33,12 @@ var (
 		"1 for the node that this exporter runs on.", "node")
 	nodeMember = gauge("node_member",
 		"1 if the node is in the local node's membership.", "node")
+	nodeStopped = gauge("node_stopped",
+		"1 if the node is absent because an administrator stopped or removed it. Absent with the C daemon.", "node")
+	failures = counter("unplanned_membership_changes",
+		"Membership changes other than joins, clean stops and removals. Absent with the C daemon.")
+	nearMisses = counter("near_misses",
+		"Outages that the ring survived, such as a token that took over half its timeout. Absent with the C daemon.")
 	nodeJoins = counter("node_joins",
 		"Times the node has joined since the local daemon started.", "node")
 

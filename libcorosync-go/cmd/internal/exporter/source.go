@@ -72,7 +72,7 @@ func (s *source) pass(ctx context.Context) (*reading, error) {
 	if err := s.connect(ctx); err != nil {
 		return r, err
 	}
-	for _, part := range []func() error{r.readNodes, r.readQuorum, r.readLinks, r.readRing, r.readUpgrade} {
+	for _, part := range []func() error{r.readNodes, r.readQuorum, r.readLinks, r.readRing, r.readUpgrade, r.readIncidents} {
 		if err := part(); err != nil {
 			return r, err
 		}
@@ -365,7 +365,11 @@ func (r *reading) readQuorum() error {
 		local := strconv.FormatBool(n.id == r.local)
 		r.add(haMemberVotes, float64(info.Votes), id(n.id), n.label, local)
 	}
-	if here.Flags&votequorum.QdeviceRegistered != 0 {
+	_, configured, err := optional[string](r, "quorum.device.model")
+	if registered := here.Flags&votequorum.QdeviceRegistered != 0; configured && !registered {
+		r.addBool(qdeviceAlive, false)
+		r.add(qdeviceCastVote, 0)
+	} else if registered {
 		votes := 0.0
 		if here.Flags&votequorum.QdeviceCastVote != 0 {
 			votes = float64(here.QdeviceVotes)
@@ -374,7 +378,7 @@ func (r *reading) readQuorum() error {
 		r.add(qdeviceCastVote, votes)
 		r.add(haMemberVotes, votes, id(votequorum.QdeviceNode), "Qdevice", "false")
 	}
-	return nil
+	return err
 }
 
 // readLinks reads the links as ha_cluster_exporter shows them: one for all nodes, which is good or
