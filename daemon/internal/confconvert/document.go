@@ -46,8 +46,9 @@ func (d *document) remove(s config.Statement) {
 	}
 }
 
-// replace rewrites the line of a key.
+// replace puts a key in the place of a statement.
 func (d *document) replace(s config.Statement, name, value string) {
+	d.remove(config.Statement{Line: s.Line + 1, End: s.End})
 	d.lines[s.Line-1] = d.indentOf(s.Line) + name + ": " + value
 }
 
