@@ -280,3 +280,16 @@ func TestSupportBundle(t *testing.T) {
 		}
 	}
 }
+
+// --ok-to-stop refuses the node that has the last copy of a service's state, although quorum would hold.
+func TestLastReplicaMustNotStop(t *testing.T) {
+	t.Parallel()
+	status := BuildGo(t, "libcorosync-go/cmd/corosync-status")
+	c := newKVCluster(t, Options{Nodes: 3}, "no")
+	c.expect(1, "Service kv keeps 2 of 3 replicas", status, "--ok-to-stop")
+	for _, id := range []int{2, 3} {
+		c.Node(id).Exec(BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), "--unload", "kv")
+	}
+	c.expect(2, "No other node serves kv, so its state would be lost", status, "--ok-to-stop", "--node", "n1")
+	c.Node(2).Exec(status, "--ok-to-stop")
+}
