@@ -28,6 +28,11 @@ IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
 CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
 API_VERSION ?= 3.2.0
+# The packages set this to libqb: programs that are built against upstream's .pc files get -lqb from them.
+PC_REQUIRES ?=
+TAGS        ?=
+# The version of Go's cryptographic module: the validated one, if the toolchain has it. It excludes the tag purego.
+FIPS_MODULE ?= $(or $(GOFIPS140),$(if $(and $(wildcard $(shell $(GO) env GOROOT)/lib/fips140/certified.txt),$(if $(findstring purego,$(TAGS) $(GOFLAGS)),,yes)),certified,off))
 FUZZTIME    ?= 10s
 DURATION    ?= 10m
 LDFLAGS     ?=
@@ -48,10 +53,14 @@ all: build
 
 build: build-go libs ## compile the daemon and the tools into build/ (static, no cgo), and the C libraries
 
-.PHONY: build-go
-build-go:
+.PHONY: build-go check-arch
+check-arch:
+	@arch=$$($(GO) env GOARCH) && case $$arch in 386|arm|mips|mipsle) \
+	  echo "corosync needs a 64-bit architecture, such as amd64, arm64, ppc64le or s390x; GOARCH is $$arch" >&2; exit 1;; esac
+
+build-go: check-arch
 	@mkdir -p $(BUILDDIR)
-	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
+	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$(TAGS)" -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
 
 check: ## quick tests, no root needed: go vet, import rules, compatibility, unit tests, 100 simulated clusters
 	$(GO) vet ./...
@@ -141,9 +150,9 @@ pkgconfig: ## generate the pkg-config files
 	@for l in corosync $(CLIENT_LIBS); do f=lib$$l.pc; in=library; \
 	  case $$l in corosync) f=corosync.pc; in=corosync;; Sa*) in=openais;; esac; \
 	  sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@INCLUDEDIR@|$(patsubst $(PREFIX)/%,$${prefix}/%,$(INCLUDEDIR))|; s|@VERSION@|$(API_VERSION)|'"; \
-	  s|@NAME@|$$l|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
+	  s|@NAME@|$$l|; s|@REQUIRES@|$(PC_REQUIRES)|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
 
-install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR COMPLETIONDIR
+install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCONFDIR LOCALSTATEDIR SYSTEMDDIR COMPLETIONDIR WITH_LIBS=no
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(BINDIR) $(DESTDIR)$(MANDIR)/man5 $(DESTDIR)$(MANDIR)/man7 $(DESTDIR)$(MANDIR)/man8
 	$(INSTALL) -d $(DESTDIR)$(SYSCONFDIR)/corosync/uidgid.d $(DESTDIR)$(SYSTEMDDIR)
 	$(INSTALL) -d $(DESTDIR)$(LOCALSTATEDIR)/lib/corosync $(DESTDIR)$(LOCALSTATEDIR)/log/corosync
@@ -151,10 +160,6 @@ install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LI
 	  case " $(IN_BIN) " in *" $$n "*) d=$(BINDIR);; esac; \
 	  echo "$(INSTALL) $$n $(DESTDIR)$$d"; $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n || exit 1; \
 	  $(INSTALL) -D -m 0644 packaging/completion/corosync $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
-	$(INSTALL) -d $(DESTDIR)$(INCLUDEDIR)/corosync $(DESTDIR)$(INCLUDEDIR)/openais $(DESTDIR)$(PCDIR)
-	$(INSTALL) -m 0644 include/corosync/*.h $(DESTDIR)$(INCLUDEDIR)/corosync/
-	$(INSTALL) -m 0644 include/openais/*.h $(DESTDIR)$(INCLUDEDIR)/openais/
-	$(INSTALL) -m 0644 $(patsubst %,$(BUILDDIR)/lib%.pc,$(CLIENT_LIBS)) $(BUILDDIR)/corosync.pc $(DESTDIR)$(PCDIR)/
 	@if [ -f corosync.conf.example ]; then $(INSTALL) -m 0644 corosync.conf.example $(DESTDIR)$(SYSCONFDIR)/corosync/corosync.conf.example; fi
 	@for u in $(wildcard packaging/systemd/*.service); do \
 	  sed 's|/usr/sbin/|$(SBINDIR)/|g; s|=\(-*\)/etc/|=\1$(SYSCONFDIR)/|' $$u > $(BUILDDIR)/$$(basename $$u) && \
@@ -167,16 +172,23 @@ install: build pkgconfig install-libs ## install into DESTDIR; honours PREFIX LI
 	@$(INSTALL) -D -m 0644 packaging/etc/COROSYNC-MIB.txt $(DESTDIR)$(PREFIX)/share/snmp/mibs/COROSYNC-MIB.txt
 	@for f in packaging/monitoring/dashboard.json packaging/monitoring/alerts.yml; do \
 	  $(INSTALL) -D -m 0644 $$f $(DESTDIR)$(PREFIX)/share/corosync/monitoring/$$(basename $$f) || exit 1; done
-	GOOS= GOARCH= CGO_ENABLED=0 $(GO) run ./packaging/gen man3 include/corosync $(BUILDDIR)/man3
 	@for m in $(wildcard packaging/man/*.[1-8]); do $(INSTALL) -D -m 0644 $$m $(DESTDIR)$(MANDIR)/man$${m##*.}/$$(basename $$m) || exit 1; done
-	$(INSTALL) -d $(DESTDIR)$(MANDIR)/man3
+
+# Without our libraries, these files would shadow those of the distribution's.
+.PHONY: install-dev
+install-dev: pkgconfig
+	$(INSTALL) -d $(DESTDIR)$(INCLUDEDIR)/corosync $(DESTDIR)$(INCLUDEDIR)/openais $(DESTDIR)$(PCDIR) $(DESTDIR)$(MANDIR)/man3
+	$(INSTALL) -m 0644 include/corosync/*.h $(DESTDIR)$(INCLUDEDIR)/corosync/
+	$(INSTALL) -m 0644 include/openais/*.h $(DESTDIR)$(INCLUDEDIR)/openais/
+	$(INSTALL) -m 0644 $(patsubst %,$(BUILDDIR)/lib%.pc,$(CLIENT_LIBS)) $(BUILDDIR)/corosync.pc $(DESTDIR)$(PCDIR)/
+	GOOS= GOARCH= CGO_ENABLED=0 $(GO) run ./packaging/gen man3 include/corosync $(BUILDDIR)/man3
 	$(INSTALL) -m 0644 $(BUILDDIR)/man3/*.3 $(DESTDIR)$(MANDIR)/man3/
 
 demo: build ## run a three-node cluster on this machine for half a minute; no root needed (DEMOFLAGS=-cluster: never fall back to one node)
 	$(GO) build -trimpath -o $(BUILDDIR)/demo ./tests/demo
 	$(BUILDDIR)/demo -bin $(BUILDDIR) $(DEMOFLAGS)
 
-package: ## build debs, rpms and apt and dnf repositories in dist/ (ARCH="amd64 arm64": both architectures; GPG_KEY=name: sign them)
+package: ## build debs, rpms and apt and dnf repositories in dist/ (FORMAT=deb or rpm: one format; ARCH="amd64 arm64 ppc64le s390x": those architectures; GPG_KEY=name: sign them)
 	packaging/packages all
 
 clean: ## remove build/ and dist/

@@ -1,4 +1,4 @@
-/* libcorosync_common: error codes, and what the other libraries share (shim.h). */
+/* libcorosync_common: error codes. */
 #include <errno.h>
 
 #include "shim.h"

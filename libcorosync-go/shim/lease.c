@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "direct.h"
+#include "glibc.h"
 #include "legacy.h"
 #include "process.h"
 
@@ -105,17 +106,12 @@ static cs_error_t poll_service(struct shim_lease *l)
 static int await_poll(struct shim_lease *l)
 {
 	int64_t remaining = load(&l->deadline) - now(), wait = enforce(l);
-	struct timespec until;
 
 	if (wait == 0)
 		return 0;
 	if (remaining > 0)
 		wait = smaller(wait, remaining / 4 > MIN_INTERVAL ? remaining / 4 : MIN_INTERVAL);
-	clock_gettime(CLOCK_MONOTONIC, &until);
-	wait += until.tv_nsec;
-	until.tv_sec += (time_t)(wait / (1000 * MS));
-	until.tv_nsec = (long)(wait % (1000 * MS));
-	sem_clockwait(&l->wake, CLOCK_MONOTONIC, &until);
+	sem_wait_for(&l->wake, wait);
 	return enforce(l) != 0;
 }
 
@@ -162,7 +158,7 @@ cs_error_t lease_run(struct shim *o)
 	    !__atomic_compare_exchange_n(&l->pid, &previous, getpid(), 0, __ATOMIC_SEQ_CST, __ATOMIC_SEQ_CST))
 		return CS_OK;
 	forget(l);
-	sem_init(&l->wake, 0, 0);
+	sem_init(&l->wake, 1, 0);
 	store(&l->status, 0);
 	store(&l->catch_up, now() + CATCH_UP);
 	pthread_attr_init(&attr);

@@ -1,6 +1,6 @@
 /*
  * What libconfdb, libevs and libpload share. Their services are those of corosync 1.x, over coroipc and with its messages. A
- * message stands only here, beside the function that uses it: libcorosync_common and the core carry it as it is.
+ * message stands only here, beside the function that uses it: libcorosync-go-shim and the core carry it as it is.
  */
 #ifndef COROSYNC_GO_LEGACY_H
 #define COROSYNC_GO_LEGACY_H

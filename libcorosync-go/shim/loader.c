@@ -1,28 +1,23 @@
 /*
  * Loads the Go core, once per process, at the first call that needs it.
  *
- * A Go runtime does not survive fork. So a child that has inherited a loaded core loads another copy. It does so from a
- * memfd, since the dynamic linker knows libraries by inode.
+ * A Go runtime does not survive fork. So a child that has inherited a loaded core loads another copy; see corefile.c.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <linux/futex.h>
 #include <sched.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/single_threaded.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "glibc.h"
 #include "process.h"
 
-#define CORE_NAME "libcorosync-go.so"
 #define LOADER_STACK (256 * 1024)
 
 static struct process *process;
@@ -101,119 +96,14 @@ core_mask core_enter(void)
 	core_mask old = { 0 };
 
 	syscall(SYS_rt_sigprocmask, SIG_SETMASK, &all, &old.mask, sizeof(all));
+	if (process->attach != NULL)
+		process->attach();
 	return old;
 }
 
 void core_leave(core_mask mask)
 {
 	syscall(SYS_rt_sigprocmask, SIG_SETMASK, &mask.mask, NULL, sizeof(mask.mask));
-}
-
-/*
- * The file of the core, as it was when this library was loaded. It is mapped and not held open, since descriptors are the program's.
- * Nothing of it is read, so no memory is taken. It is for copies, and for a first call after the file was replaced, or after chroot.
- */
-static struct {
-	void *at; /* NULL: not there */
-	size_t size;
-	dev_t dev;
-	ino_t ino;
-	char path[4352];
-} file;
-
-__attribute__((constructor)) static void map_file(void)
-{
-	Dl_info info;
-	struct stat st;
-	const char *slash;
-	size_t n = 0;
-	void *at;
-	int fd;
-
-	if (dladdr((void *)map_file, &info) == 0 || info.dli_fname == NULL)
-		return;
-	/* It may be relative to a directory that the program leaves. */
-	if (info.dli_fname[0] != '/' && getcwd(file.path, sizeof(file.path) / 2) != NULL)
-		n = strlen(file.path);
-	snprintf(file.path + n, sizeof(file.path) - n, "%s%s", n > 0 ? "/" : "", info.dli_fname);
-	slash = strrchr(file.path, '/');
-	n = slash != NULL ? (size_t)(slash - file.path) + 1 : 0;
-	snprintf(file.path + n, sizeof(file.path) - n, CORE_NAME);
-	fd = open(file.path, O_RDONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	if (fstat(fd, &st) == 0 && (at = mmap(NULL, (size_t)st.st_size, PROT_NONE, MAP_PRIVATE, fd, 0)) != MAP_FAILED) {
-		file.at = at;
-		file.size = (size_t)st.st_size;
-		file.dev = st.st_dev;
-		file.ino = st.st_ino;
-	}
-	close(fd);
-}
-
-/* in_place: the file is where it was, and the same. */
-static int in_place(void)
-{
-	struct stat st;
-
-	return file.at == NULL || (stat(file.path, &st) == 0 && st.st_dev == file.dev && st.st_ino == file.ino);
-}
-
-static int write_file(int fd)
-{
-	size_t at = 0;
-
-	if (fd < 0 || mprotect(file.at, file.size, PROT_READ) != 0)
-		return -1;
-	while (at < file.size) {
-		ssize_t n = write(fd, (char *)file.at + at, file.size - at);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			break;
-		at += (size_t)n;
-	}
-	madvise(file.at, file.size, MADV_DONTNEED);
-	mprotect(file.at, file.size, PROT_NONE);
-	return at == file.size ? 0 : -1;
-}
-
-/* copy_open loads a copy of the file that the dynamic linker has not seen. */
-static void *copy_open(void)
-{
-	char name[4096] = "/dev/shm/libcorosync-go-XXXXXX";
-	void *library = NULL;
-	size_t n;
-	uint32_t i;
-	int fd;
-
-	if (file.at == NULL)
-		map_file();
-	if (file.at == NULL)
-		return NULL;
-	/* A chroot without /proc has /dev/shm, or no connection would be made. */
-	if (access("/proc/self/fd", X_OK) != 0) {
-		fd = fd_above(mkostemp(name, O_CLOEXEC));
-		if (write_file(fd) == 0)
-			library = dlopen(name, RTLD_NOW | RTLD_LOCAL);
-		if (fd >= 0) {
-			unlink(name);
-			close(fd);
-		}
-		return library;
-	}
-	fd = fd_above(memfd_create("libcorosync-go", MFD_CLOEXEC));
-	/* It knows them by name as well: each generation of children needs a name of its own for the same number. */
-	n = (size_t)snprintf(name, sizeof(name), "/proc/self/fd/");
-	for (i = 0; i < generations && n + 16 < sizeof(name); i++)
-		n += (size_t)snprintf(name + n, sizeof(name) - n, "./");
-	snprintf(name + n, sizeof(name) - n, "%d", fd);
-	if (write_file(fd) == 0)
-		library = dlopen(name, RTLD_NOW | RTLD_LOCAL);
-	if (fd >= 0)
-		close(fd);
-	return library;
 }
 
 /*
@@ -277,7 +167,7 @@ static cs_error_t load(struct process *p)
 	static const char *const names[] = { "csgo_open", "csgo_step", "csgo_abort", "csgo_adopt", "csgo_request",
 		"csgo_reply", "csgo_events", "csgo_shutdown", "csgo_close" };
 	void *library = waiting, **function = (void **)&p->core;
-	int (*start)(void), (*abi)(void);
+	int (*start)(void), (*abi)(void), error;
 	size_t i;
 
 	if (!room())
@@ -286,7 +176,7 @@ static cs_error_t load(struct process *p)
 	waiting = NULL;
 	if (library == NULL) {
 		linker_lock();
-		library = generations++ == 0 && in_place() ? dlopen(file.path, RTLD_NOW | RTLD_LOCAL) : copy_open();
+		library = core_open(generations++);
 		linker_unlock();
 	}
 	if (library == NULL)
@@ -295,12 +185,14 @@ static cs_error_t load(struct process *p)
 	abi = (int (*)(void))dlsym(library, "csgo_abi");
 	if (start == NULL || abi == NULL)
 		return CS_ERR_VERSION;
-	if (start() != 0) {
+	if ((error = start()) != 0) {
 		waiting = library;
-		return CS_ERR_NO_RESOURCES;
+		return error == ENOMEM ? CS_ERR_NO_MEMORY : CS_ERR_NO_RESOURCES;
 	}
-	if (abi() != CORE_ABI) /* this also waits until the runtime is up */
+	if (abi() != CORE_ABI)
 		return CS_ERR_VERSION;
+	if ((p->attach = (void (*)(void))dlsym(library, "csgo_attach")) == NULL)
+		dlerror(); /* the error is not the program's */
 	for (i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		if ((function[i] = dlsym(library, names[i])) == NULL)
 			return CS_ERR_VERSION;
@@ -366,7 +258,7 @@ static cs_error_t load_quietly(struct process *p)
 
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &old);
-	if (p->loader != CALLER && (real_time || !__libc_single_threaded)) {
+	if (p->loader != CALLER && (real_time || !single_threaded())) {
 		p->loader = NOBODY;
 		pthread_attr_init(&attr);
 		if (real_time) {

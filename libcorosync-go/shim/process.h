@@ -1,4 +1,4 @@
-/* The parts of libcorosync_common among themselves: what is one per process. */
+/* The parts of libcorosync-go-shim among themselves: what is one per process. */
 #ifndef COROSYNC_GO_PROCESS_H
 #define COROSYNC_GO_PROCESS_H
 
@@ -14,6 +14,7 @@ struct process {
 	int loader;          /* who that is, see loader.c */
 	uint32_t generation; /* 0: no core yet */
 	struct core_functions core;
+	void (*attach)(void); /* only a core with an unpatched runtime has it */
 };
 
 /* process_get returns the state, or NULL if there is no memory. */
@@ -23,6 +24,9 @@ void process_unlock(struct process *p);
 
 /* core_get returns the process with its core loaded, or NULL with the error. */
 struct process *core_get(cs_error_t *error);
+
+/* core_open loads a file of the core for a process whose ancestors have loaded that many. NULL: none can be loaded. */
+void *core_open(uint32_t generation);
 
 /*
  * qb_greet sends libqb's setup request before the core is loaded. The daemon prepares the connection meanwhile, which saves

@@ -1,7 +1,7 @@
 /*
  * Handles, requests and dispatch of all the libraries.
  *
- * Waiting is done here, in poll and sem_clockwait: so pthread_cancel and signals behave as in any C library. Callbacks are
+ * Waiting is done here, in poll and on semaphores: so pthread_cancel and signals behave as in any C library. Callbacks are
  * made from here too, with no lock held.
  */
 #define _GNU_SOURCE
@@ -20,6 +20,7 @@
 #include <corosync/corodefs.h>
 
 #include "direct.h"
+#include "glibc.h"
 #include "process.h"
 
 #define SLICE_MS 200          /* how long a wait for a reply goes without a look at the daemon */
@@ -407,7 +408,6 @@ static unsigned int lock_requests(struct shim *o)
  */
 static int await_reply(struct process *p, struct shim *o, struct core_call *call, unsigned int turn)
 {
-	struct timespec until;
 	struct pollfd fds[2];
 	core_mask mask;
 	int taken, rc, gone, ms;
@@ -423,13 +423,7 @@ static int await_reply(struct process *p, struct shim *o, struct core_call *call
 			} else {
 				if ((ms = slice_ms(o)) == 0)
 					shutdown(o->record.live_fd, SHUT_RDWR);
-				clock_gettime(CLOCK_MONOTONIC, &until); /* the other one can be set */
-				until.tv_nsec += ms * 1000000L;
-				if (until.tv_nsec >= 1000000000L) {
-					until.tv_sec++;
-					until.tv_nsec -= 1000000000L;
-				}
-				if (sem_clockwait(o->record.reply_sem, CLOCK_MONOTONIC, &until) == 0)
+				if (sem_wait_for(o->record.reply_sem, ms * INT64_C(1000000)) == 0)
 					taken = 1;
 				else
 					gone = daemon_gone(o); /* after a signal too: with a timer, no wait may ever last a slice */

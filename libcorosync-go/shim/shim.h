@@ -1,5 +1,5 @@
 /*
- * Shared by the C libraries: handles, loading the Go core, requests, dispatch. It is in libcorosync_common, which each of
+ * Shared by the C libraries: handles, loading the Go core, requests, dispatch. It is in libcorosync-go-shim, which each of
  * them links. So a process has one core, whichever of the libraries it uses.
  */
 #ifndef COROSYNC_GO_SHIM_H

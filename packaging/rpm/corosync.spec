@@ -16,8 +16,10 @@ Version:  %{version}
 Release:  1
 License:  BSD-3-Clause
 URL:      https://github.com/corosync-go/corosync
-# Programs of the distribution need its libraries. They work with this daemon.
-Requires: corosynclib >= 3.1
+# Programs of the distribution need its libraries. They work with this daemon. They are required by soname,
+# because the distributions name their packages differently. libcfg.so.7 came with corosync 3.
+Requires: libcfg.so.7()(64bit) libcmap.so.4()(64bit) libcorosync_common.so.4()(64bit)
+Requires: libcpg.so.4()(64bit) libquorum.so.5()(64bit) libvotequorum.so.8()(64bit)
 Recommends: logrotate
 
 %description
@@ -51,7 +53,7 @@ checkpoints, events, locks, messages, membership and timers.
 Summary: Cluster engine: Prometheus exporter
 Epoch:   0
 Requires: corosync
-Requires(pre): shadow-utils
+Requires(pre): /usr/sbin/useradd
 
 %description exporter
 corosync-exporter exports membership, quorum, link and Totem metrics to
@@ -244,7 +246,7 @@ fi
 %files -n corosynclib
 %license /usr/share/licenses/corosync/LICENSE
 /usr/lib64/*.so.*
-/usr/lib64/libcorosync-go.so
+/usr/lib64/libcorosync-go*.so
 
 %files -n corosynclib-devel
 /usr/include/corosync

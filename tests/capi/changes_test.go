@@ -14,10 +14,10 @@ import (
 // must fail then.
 func TestRuntimeChanges(t *testing.T) {
 	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: builds the core a dozen times; set COROSYNC_LONG_TESTS")
+		t.Skip("skip: builds the core once for each patch; set COROSYNC_LONG_TESTS")
 	}
 	libs := needLibraries(t)
-	list, err := exec.Command("go", "run", "../../libcorosync-go/core/overlay", "list").Output()
+	list, err := exec.Command("go", "run", "../../libcorosync-go/core/overlay", "-list").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func TestRuntimeChanges(t *testing.T) {
 			if err := os.CopyFS(dir, os.DirFS(libs)); err != nil {
 				t.Fatal(err)
 			}
-			make := exec.Command("make", "-C", "../..", "libs-core", "BUILDDIR="+dir, fmt.Sprintf("WITHOUT=%d", i))
+			make := exec.Command("make", "-C", "../..", "libs-core", "RUNTIME=patched", "BUILDDIR="+dir, fmt.Sprintf("WITHOUT=%d", i))
 			if out, err := make.CombinedOutput(); err != nil {
 				t.Fatalf("%v\n%s", err, out)
 			}

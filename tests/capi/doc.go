@@ -20,8 +20,8 @@
 //	Debian's libs  reference       the daemon is as good
 //	our libs       libs as good    both, over either protocol
 //
-// What the hazards of a Go runtime in a program that knows nothing of Go do to a plain c-shared build, as TestPlainBuild sees it with
-// Go 1.26 each time, and what cures them (the loader is libcorosync-go/shim/loader.c):
+// What the hazards of a Go runtime in a program that knows nothing of Go do to a plain c-shared build, as TestPlainBuild sees it
+// each time, and what cures them (the loader is libcorosync-go/shim/loader.c):
 //
 //	signals awaited in one thread  runtime threads block nothing          loaded with all signals blocked
 //	storm of signals               SIGSEGV or fatal error at once         signals blocked around calls
@@ -32,13 +32,12 @@
 //	pthread_cancel while waiting   never ends                             waiting in C
 //	longjmp, pthread_exit, dispatch in callbacks
 //	                               the next dispatch is refused           callbacks from C
-//	threads of an idle program     5                                      overlay: one processor, one thread
 //	exec, daemon: merely loaded    has threads                            loaded at the first call
 //	fork before the first call     hangs in most children                 loaded at the first call
 //	mlockall                       0.3 to 1.6 GB of the account           overlay: small arenas and tables
 //	RLIMIT_AS                      fatal error while it is loaded         overlay, and room is asked for
-//	limit of open files            raised to the hard one                 overlay: left alone
-//	limit of processes             abort when a thread is started         the loader starts the only one
+//	limit of open files            raised to the hard one                 restored after the start
+//	limit of processes             abort when a thread is started         threads are started in advance
 //
 // The test does not judge these on a plain build:
 //

@@ -151,6 +151,7 @@ type hazard struct {
 // an arena of glibc's.
 var hazards = []hazard{
 	{mode: "hazards sigwait", plain: `thread \d+ blocks 0 only`, build: linked},
+	{mode: "hazards pending", plain: `sigtimedwait`, build: linked},
 	{mode: "hazards storm", plain: `SIGSEGV|fatal error|signal: |exit status|hangs`, build: linked},
 	{mode: "masks exchange", plain: passes + "|skip: ", build: linked}, // the cure of the storm would fail it, but for what C does itself
 	{mode: "hazards handlers", plain: `handler [0-9a-f]+ before anything|handler .* became|SS_DISABLE`, build: linked},
@@ -163,7 +164,7 @@ var hazards = []hazard{
 	{mode: "interrupted cancel", plain: "", build: called}, // as the one before
 	{mode: "interrupted jump", plain: "", build: called},
 	{mode: "hazards small-stack", plain: passes, build: linked}, // that is a hazard of C: 1 MiB on the stack in 3.1
-	{mode: "hazards threads", plain: `[3-9] threads of the library`, build: linked},
+	{mode: "hazards threads", plain: "", build: linked}, // there the number depends on the CPUs
 	{mode: "hazards crowd", plain: `hangs`, build: linked},
 	{mode: "hazards jump", plain: `cpg_dispatch.*: 10`, build: called},
 	{mode: "hazards thread-exit", plain: `cpg_dispatch.*: 10`, build: called},
@@ -179,6 +180,7 @@ var hazards = []hazard{
 	{mode: "resources limits as", plain: `failed to reserve|fatal error|child failed|child died|hangs`, build: linked},
 	{mode: "resources limits memlock", plain: "", build: linked}, // how far it goes depends on the limit of who runs the test
 	{mode: "resources processes", plain: "", build: linked},      // nor when the runtime starts further threads
+	{mode: "resources generations 5 3", plain: "", build: linked},
 	{mode: "resources chroot proc", plain: "", build: linked},
 	{mode: "resources chroot bare", plain: "", build: linked},
 	{mode: "resources open-files", plain: `limit of open files`, build: linked},
@@ -191,17 +193,23 @@ func TestHazards(t *testing.T) {
 	progs := hazardPrograms(t, dir)
 	for _, h := range hazards {
 		for _, p := range protocols {
-			t.Run(h.mode+" over "+p, func(t *testing.T) {
-				out, err := host(t, dir, over(p, progs.argv(h.mode)...)...)
-				if reason, ok := strings.CutPrefix(out, "skip: "); ok && err == nil {
-					t.Skip("skip: " + reason)
-				}
-				if err != nil || out != "" {
-					t.Errorf("%v\n%s", err, out)
-				}
-			})
+			progs.run(t, dir, p, h.mode)
 		}
 	}
+}
+
+// run runs a mode as a subtest.
+func (c compiled) run(t *testing.T, dir, protocol, mode string) {
+	t.Helper()
+	t.Run(mode+" over "+protocol, func(t *testing.T) {
+		out, err := host(t, dir, over(protocol, c.argv(mode)...)...)
+		if reason, ok := strings.CutPrefix(out, "skip: "); ok && err == nil {
+			t.Skip("skip: " + reason)
+		}
+		if err != nil || out != "" {
+			t.Errorf("%v\n%s", err, out)
+		}
+	})
 }
 
 // compiled are host programs by name.
@@ -219,11 +227,14 @@ func TestReplacedCore(t *testing.T) {
 	well(t, own, prog, "replaced", filepath.Join(own, "libcorosync-go.so"))
 }
 
-func hazardPrograms(t *testing.T, dir string) compiled {
+func hazardPrograms(t *testing.T, dir string, options ...string) compiled {
 	t.Helper()
 	c := compiled{}
 	for _, name := range []string{"hazards", "resources", "masks", "fork", "interrupted"} {
-		c[name] = compile(t, dir, name)
+		var err error
+		if c[name], err = compileWith(t, dir, name, append([]string{"gcc"}, options...)...); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return c
 }

@@ -317,7 +317,7 @@ func TestPkgConfig(t *testing.T) {
 		return dir
 	}
 	theirs := pkgVersion(t, made[0])
-	dir := build("API_VERSION=" + theirs)
+	dir := build("API_VERSION="+theirs, "PC_REQUIRES=libqb")
 	for _, f := range []string{"corosync.pc", "libcfg.pc", "libcmap.pc", "libcorosync_common.pc", "libcpg.pc", "libquorum.pc", "libsam.pc", "libvotequorum.pc"} {
 		want, err := os.ReadFile(filepath.Join(libdir, "pkgconfig", f))
 		if err != nil {

@@ -121,6 +121,11 @@ var plainOnly = []hazard{
 	{mode: "hazards dlopen", plain: `init internal/|gc `, build: linked, env: "GODEBUG=inittrace=1"},
 }
 
+const shimSoname = "libcorosync-go-shim.so.1"
+
+// withoutHostSupport is a build overlay that removes the files that fit the runtime into a C program.
+const withoutHostSupport = `{"Replace": {"libcorosync-go/core/host.go": "", "libcorosync-go/core/threads.c": "", "libcorosync-go/core/unpatched.c": ""}}`
+
 // plainBuild makes both in a directory, beside the libraries that they have in common with ours.
 func plainBuild(t *testing.T, ours string) string {
 	t.Helper()
@@ -128,10 +133,7 @@ func plainBuild(t *testing.T, ours string) string {
 	for d := dir; d != os.TempDir() && d != "/"; d = filepath.Dir(d) {
 		_ = os.Chmod(d, 0o755) // for hosts that give their rights up
 	}
-	for lib, so := range sonames {
-		if lib == "corosync_common" {
-			continue
-		}
+	for _, so := range sonames {
 		b, err := os.ReadFile(filepath.Join(ours, so))
 		if err != nil {
 			t.Fatal(err)
@@ -149,13 +151,17 @@ func plainBuild(t *testing.T, ours string) string {
 			t.Fatalf("%s: %v\n%s", argv[0], err, out)
 		}
 	}
-	run("go", "build", "-buildmode=c-shared", "-o", filepath.Join(dir, "libcorosync-go.so"), "./libcorosync-go/core")
+	overlay := filepath.Join(t.TempDir(), "overlay.json")
+	if err := os.WriteFile(overlay, []byte(withoutHostSupport), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	run("go", "build", "-buildmode=c-shared", "-tags=netgo", "-overlay", overlay, "-o", filepath.Join(dir, "libcorosync-go.so"), "./libcorosync-go/core")
 	run("go", "build", "-buildmode=c-shared", "-o", filepath.Join(dir, called+".so"), "./tests/capi/testdata/plain/golib")
 	const shim, plain = "libcorosync-go/shim/", "tests/capi/testdata/plain/"
 	run("gcc", "-O2", "-g", "-std=gnu11", "-fPIC", "-fvisibility=hidden", "-Iinclude", "-I"+shim, "-shared", "-Wl,-z,defs",
-		"-Wl,-soname,"+sonames["corosync_common"], "-Wl,--version-script="+shim+"corosync_common.map",
-		"-o", filepath.Join(dir, sonames["corosync_common"]), shim+"common.c", shim+"shim.c", shim+"memory.c", shim+"qbring.c", shim+"coroipc.c", shim+"greet.c", shim+"lease.c", plain+"loader.c",
-		plain+"direct.c", "-L"+dir, "-lcorosync-go")
+		"-Wl,-soname,"+shimSoname, "-Wl,--version-script="+shim+"corosync-go-shim.map",
+		"-o", filepath.Join(dir, shimSoname), shim+"glibc.c", shim+"shim.c", shim+"memory.c", shim+"qbring.c", shim+"coroipc.c", shim+"greet.c", shim+"lease.c", plain+"loader.c",
+		plain+"direct.c", "-L"+dir, "-lcorosync-go", "-l:"+sonames["corosync_common"])
 	return dir
 }
 

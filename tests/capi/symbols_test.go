@@ -142,7 +142,7 @@ func checkSoname(t *testing.T, path string) {
 	}
 }
 
-// TestSonames: the name inside, no path for searching, bound at load, no
+// TestSonames: the name inside, no path for searching but its own directory, bound at load, no
 // executable stack, and no library of Go or of C's corosync that would be loaded
 // with it: the core comes with the first call.
 func TestSonames(t *testing.T) {
@@ -158,7 +158,7 @@ func TestSonames(t *testing.T) {
 			defer f.Close()
 			checkSoname(t, path)
 			for _, tag := range []elf.DynTag{elf.DT_RPATH, elf.DT_RUNPATH} {
-				if v, _ := f.DynString(tag); len(v) > 0 {
+				if v, _ := f.DynString(tag); len(v) > 0 && (tag != elf.DT_RUNPATH || !slices.Equal(v, []string{"$ORIGIN"})) {
 					t.Errorf("%v %v", tag, v)
 				}
 			}
@@ -167,7 +167,7 @@ func TestSonames(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, n := range needed {
-				if strings.Contains(n, "go") || strings.HasPrefix(n, "libqb") {
+				if strings.Contains(n, "go") && n != shimSoname || strings.HasPrefix(n, "libqb") {
 					t.Errorf("needs %s", n)
 				}
 			}

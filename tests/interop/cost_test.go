@@ -16,7 +16,7 @@ import (
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-var clientLibrary = regexp.MustCompile(`/\S*/lib(cpg|cmap|quorum|votequorum|cfg|sam|corosync_common|corosync-go)\.so\S*`)
+var clientLibrary = regexp.MustCompile(`/\S*/lib(cpg|cmap|quorum|votequorum|cfg|sam|corosync_common|corosync-go[-\w]*)\.so\S*`)
 
 // clientProcess is a process that has client libraries mapped.
 type clientProcess struct {

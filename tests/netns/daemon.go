@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -123,14 +124,20 @@ func BuildLibraries(t testing.TB) string {
 		}
 		return abs
 	}
+	return BuildLibrariesWith(t)
+}
+
+// BuildLibrariesWith is BuildLibraries with variables for make, such as RUNTIME=unpatched. It always builds its own.
+func BuildLibrariesWith(t testing.TB, variables ...string) string {
+	t.Helper()
 	for _, p := range []string{"make", "gcc"} {
 		if _, err := exec.LookPath(p); err != nil {
 			t.Skipf("skip: %s is not installed", p)
 		}
 	}
 	root := moduleRoot(t)
-	dir, err := buildOnce("libraries", func(dir string) (string, error) {
-		out, err := exec.Command("make", "-C", root, "libs", "CC=gcc", "BUILDDIR="+dir).CombinedOutput()
+	dir, err := buildOnce("libraries "+strings.Join(variables, " "), func(dir string) (string, error) {
+		out, err := exec.Command("make", append([]string{"-C", root, "libs", "CC=gcc", "BUILDDIR=" + dir}, variables...)...).CombinedOutput()
 		if err != nil {
 			return "", fmt.Errorf("make libs: %w\n%s", err, out)
 		}

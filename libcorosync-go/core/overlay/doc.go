@@ -1,5 +1,6 @@
-// Package main writes the build overlay of libcorosync-go.so: changed copies of a few files of the installed Go runtime. With
-// them a program that knows nothing of Go does not notice the runtime. GOROOT stays as it is.
+// Package main builds libcorosync-go.so, with patched copies of a few files of the Go runtime where that is possible.
+// GOROOT stays as it is.
 //
-// Each change names the text that it replaces. If another Go release has not got that text, the build fails.
+// The patches are for the Go releases and architectures on which they were tested. Anywhere else, or if one does not
+// apply or compile, the core gets the unpatched runtime, and a notice says what that changes.
 package main

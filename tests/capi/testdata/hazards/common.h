@@ -46,6 +46,9 @@ static int complain = 2; /* where to */
 	if (j_ != CS_OK) DIE("cpg_join: %d", j_); } while (0)
 #define IS(call, want) do { cs_error_t e_ = (call); if (e_ != (want)) DIE("%s: %d, want %d", #call, e_, (want)); } while (0)
 
+/* unpatched: the libraries have the unpatched Go runtime, whose documented differences are then expected. */
+__attribute__((unused)) static int unpatched(void) { return getenv("UNPATCHED_RUNTIME") != NULL; }
+
 __attribute__((unused)) static void child_ok(pid_t pid)
 {
 	int status;

@@ -63,6 +63,32 @@ static void mode_sigwait(void)
 	}
 }
 
+/* As Pacemaker waits for an agent: the signal is pending before the first call of the process, and of a thread. */
+static void *first_call(void *unused)
+{
+	corosync_cfg_handle_t h;
+
+	OK(corosync_cfg_initialize(&h, NULL));
+	OK(corosync_cfg_finalize(h));
+	return unused;
+}
+
+static void mode_pending(void)
+{
+	struct timespec now = { 0, 0 };
+	pthread_t thread;
+	sigset_t set;
+
+	sigemptyset(&set);
+	sigaddset(&set, SIGCHLD);
+	CHECK(sigprocmask(SIG_BLOCK, &set, NULL) == 0);
+	CHECK(kill(getpid(), SIGCHLD) == 0);
+	first_call(NULL);
+	CHECK(pthread_create(&thread, NULL, first_call, NULL) == 0);
+	CHECK(pthread_join(thread, NULL) == 0);
+	CHECK(sigtimedwait(&set, NULL, &now) == SIGCHLD);
+}
+
 static volatile int handled;
 
 static void deep(int sig)
@@ -150,6 +176,8 @@ static void mode_handlers(void)
 	for (s = 1; s < 65; s++) {
 		if (s == 32 || s == 33)
 			continue; /* glibc's own, which come with the first thread */
+		if (s == SIGSTKFLT && unpatched())
+			continue;
 		syscall(SYS_rt_sigaction, s, NULL, &after, 8);
 		if (memcmp(&after, &before[s], sizeof(after)) != 0)
 			DIE("signal %d: handler %lx flags %lx became %lx %lx", s, before[s].handler, before[s].flags, after.handler, after.flags);
@@ -306,14 +334,16 @@ static void *short_lived(void *arg)
 	return NULL;
 }
 
-/* one_left waits for threads that have ended: the kernel lists them a little longer than pthread_join waits. */
-static void one_left(void)
+#define LIBRARY_THREADS 6 /* THREADS in libcorosync-go/core/threads.c */
+
+/* none_added waits for threads that have ended: the kernel lists them a little longer than pthread_join waits. */
+static void none_added(void)
 {
 	int i, n = 0;
 
-	for (i = 0; i < 2000 && (n = each_thread(NULL)) > 1; i++)
+	for (i = 0; i < 2000 && (n = each_thread(NULL)) > LIBRARY_THREADS; i++)
 		usleep(1000);
-	if (n > 1)
+	if (n > LIBRARY_THREADS)
 		DIE("%d threads of the library", n);
 }
 
@@ -325,7 +355,7 @@ static void mode_threads(void)
 
 	join(on_message);
 	turn();
-	one_left();
+	none_added();
 	for (i = 0; i < 500; i++) {
 		for (j = 0; j < 4; j++)
 			CHECK(pthread_create(&thread[j], NULL, short_lived, NULL) == 0);
@@ -336,7 +366,7 @@ static void mode_threads(void)
 	}
 	if (kb("VmRSS:") > rss + 4096)
 		DIE("threads that come and go cost %ld kB", kb("VmRSS:") - rss);
-	one_left();
+	none_added();
 }
 
 static void *frequent(void *arg)
@@ -686,6 +716,7 @@ static void mode_after_exec(void) { CHECK(each_thread(NULL) == 0); }
 
 static const struct mode modes[] = {
 	{ "sigwait", mode_sigwait, NULL, 0 },
+	{ "pending", mode_pending, NULL, 0 },
 	{ "storm", mode_storm, NULL, 0 },
 	{ "handlers", mode_handlers, NULL, 0 },
 	{ "crash", mode_crash, NULL, 0 },

@@ -3,6 +3,7 @@
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <stddef.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -126,7 +127,7 @@ static void mode_limited(char **argv)
 			DIE("mlockall: %s", strerror(errno));
 	}
 	e = cpg_initialize(&h, NULL);
-	if (e != CS_ERR_NO_MEMORY || (strcmp(argv[2], "as") == 0 && atol(argv[3]) >= 64))
+	if (e != CS_ERR_NO_MEMORY || (strcmp(argv[2], "as") == 0 && atol(argv[3]) >= (unpatched() ? 2200 : 64)))
 		OK(e);
 	if (e == CS_OK) {
 		OK(cpg_finalize(h));
@@ -147,7 +148,7 @@ static void mode_limits(char **argv)
 	pid_t pid;
 
 	CHECK(getrlimit(RLIMIT_MEMLOCK, &had) == 0);
-	for (mb = strcmp(argv[2], "as") == 0 ? 24 : 8; mb <= 200; mb += 8) {
+	for (mb = strcmp(argv[2], "as") == 0 ? 24 : 8; mb <= (unpatched() ? 2400 : 200); mb += mb < 200 ? 8 : 200) {
 		if (strcmp(argv[2], "memlock") == 0 && had.rlim_max < (rlim_t)mb << 20)
 			return; /* less than that is all that may be had here */
 		pid = fork();
@@ -281,6 +282,60 @@ static void mode_replaced(char **argv)
 	turn();
 }
 
+/* SELinux lets sbd and dlm_controld execute installed libraries, but neither a memfd nor a file in /dev/shm. */
+static void only_installed_code(void)
+{
+	FILE *maps = fopen("/proc/self/maps", "re");
+	char line[4400], permissions[8];
+
+	CHECK(maps != NULL);
+	while (fgets(line, sizeof(line), maps) != NULL)
+		if (sscanf(line, "%*s %7s", permissions) == 1 && permissions[2] == 'x' && (strstr(line, "/memfd:") || strstr(line, "/dev/shm/")))
+			DIE("executes %s", line);
+	fclose(maps);
+}
+
+static void refuse_memfd(void)
+{
+	struct sock_filter rules[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_memfd_create, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EACCES),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+	};
+	struct sock_fprog filter = { 4, rules };
+
+	CHECK(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0);
+}
+
+/* argv[2] generations use one connection, each forked by the one before. argv[3] of them execute only installed files. */
+static void mode_generations(char **argv)
+{
+	pid_t pid;
+	int i;
+
+	join(on_message);
+	for (i = 0; i < atoi(argv[2]); i++) {
+		turn();
+		if (i < atoi(argv[3]))
+			only_installed_code();
+		if ((pid = fork()) != 0) {
+			child_ok(pid);
+			break;
+		}
+	}
+}
+
+/* A confined program is running when an upgrade moves argv[2] to argv[3]. */
+static void mode_confined_upgrade(char **argv)
+{
+	char *generations[] = { NULL, NULL, "3", "3" };
+
+	CHECK(rename(argv[2], argv[3]) == 0);
+	refuse_memfd();
+	mode_generations(generations);
+}
+
 static void nobody(int tid)
 {
 	long uid = status_of(tid, "Uid:", 10), gid = status_of(tid, "Gid:", 10);
@@ -376,6 +431,8 @@ static const struct mode modes[] = {
 	{ "processes", mode_processes, NULL, 0 },
 	{ "chroot", NULL, mode_chroot, 1 },
 	{ "replaced", NULL, mode_replaced, 1 },
+	{ "generations", NULL, mode_generations, 2 },
+	{ "confined-upgrade", NULL, mode_confined_upgrade, 2 },
 	{ "setuid", mode_setuid, NULL, 0 },
 	{ "privileges", mode_privileges, NULL, 0 },
 	{ "no-new-code", mode_no_new_code, NULL, 0 },
