@@ -141,6 +141,9 @@ func (m *Machine) receiveJoin(frame []byte) {
 		m.dropped()
 		return
 	}
+	if j.Foreign {
+		m.warnOfByteOrder(j.SystemFrom)
+	}
 	m.in.procs.set(j.Proc)
 	m.in.fails.set(j.Failed)
 	m.heardJoin(j.SystemFrom, j.RingSeq)

@@ -130,10 +130,11 @@ type Machine struct {
 	ringSince clock.Instant `handover:"ringSince"`
 	restless  bool          `handover:"restless"`
 	// vain counts the rings in a row that had the members of the one before.
-	vain      int           `handover:"vain"`
-	pausedAt  clock.Instant `handover:"pausedAt"` // instant at which the pause timer was found late, by pausedFor
-	pausedFor time.Duration `handover:"pausedFor"`
-	lastBad   clock.Instant `handover:"lastBad"` // last line about a frame of another program
+	vain        int           `handover:"vain"`
+	pausedAt    clock.Instant `handover:"pausedAt"` // instant at which the pause timer was found late, by pausedFor
+	pausedFor   time.Duration `handover:"pausedFor"`
+	lastBad     clock.Instant `handover:"lastBad"` // last line about a frame of another program
+	lastForeign clock.Instant `handover:"-"`       // of the warning about byte order
 
 	retransmitLog retransmitLog `handover:"-"`
 
@@ -376,4 +377,14 @@ func (m *Machine) malformed(frame []byte, err error) {
 		return
 	}
 	m.log.Warningf("Received message of %d bytes is invalid (%v)...  ignoring.", len(frame), err)
+}
+
+// warnOfByteOrder gives the reason why a ring with a node may never form, at most once a minute.
+func (m *Machine) warnOfByteOrder(node totem.NodeID) {
+	if m.lastForeign != 0 && m.now.Sub(m.lastForeign) < time.Minute {
+		return
+	}
+	m.lastForeign = m.now
+	m.log.Warningf("Node %d has a different byte order. The cluster can form only if all nodes run corosync-go, "+
+		"and application messages are not converted.", node)
 }

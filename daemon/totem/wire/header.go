@@ -79,7 +79,7 @@ type Header struct {
 	// NodeID is the sender, in a MCAST the originator whoever retransmits, in a LEAVE zero.
 	NodeID totem.NodeID `handover:"NodeID"`
 	// Target is the receiver of a unicast frame on knet. Elsewhere the C daemon leaves it undefined, so it must not be
-	// interpreted. It is never converted between byte orders.
+	// interpreted. The C daemon does not convert it between byte orders, so on knet it drops a foreign node's tokens.
 	Target totem.NodeID `handover:"Target"`
 	// Foreign says that the frame arrived in the byte order that this machine does not have. Append ignores it.
 	Foreign bool `handover:"Foreign"`
@@ -114,7 +114,7 @@ func (h *Header) parse(frame []byte) error {
 	h.Type = Type(frame[3])
 	h.Encapsulated = frame[4] == encapsulated
 	h.NodeID = totem.NodeID(u32(frame[5:], h.Foreign))
-	h.Target = totem.NodeID(binary.NativeEndian.Uint32(frame[9:]))
+	h.Target = totem.NodeID(u32(frame[9:], h.Foreign))
 	return nil
 }
 
@@ -152,7 +152,7 @@ func (h *Header) put(b *[HeaderLen]byte, t Type, foreign bool) {
 		}
 	}
 	put32(b[5:], uint32(h.NodeID), foreign)
-	binary.NativeEndian.PutUint32(b[9:], uint32(h.Target))
+	put32(b[9:], uint32(h.Target), foreign)
 }
 
 // PeerHint guesses which other program sent a frame that was refused with ErrMagic, for the log.

@@ -193,7 +193,7 @@ func TestRoundTrip(t *testing.T) {
 		if !reflect.DeepEqual(got, m) {
 			t.Fatalf("got  %+v\nwant %+v", got, m)
 		}
-		// The other byte order, into the same struct. The target is not converted, so Append must not either.
+		// The other byte order, into the same struct.
 		if err := got.Parse(m.AppendForeign(nil)); err != nil {
 			t.Fatal(err)
 		}
