@@ -42,8 +42,7 @@ func (d linuxDevice) Identity() string {
 }
 
 func (d linuxDevice) Timeout() (uint32, error) {
-	v, err := unix.IoctlGetInt(d.fd, unix.WDIOC_GETTIMEOUT)
-	return uint32(v), err
+	return unix.IoctlGetUint32(d.fd, unix.WDIOC_GETTIMEOUT) // a C int; IoctlGetInt would read 64 bits
 }
 
 func (d linuxDevice) SetTimeout(seconds uint32) (uint32, error) {
