@@ -2,6 +2,9 @@ module github.com/corosync-go/corosync
 
 go 1.26.0
 
+// A build with GOFIPS140 contains the validated module, but the host decides whether FIPS mode is on.
+godebug fips140=off
+
 require (
 	charm.land/bubbletea/v2 v2.2.0
 	github.com/anishathalye/porcupine v1.3.1

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/fips"
 )
 
 // parseError prefixes a text as the C daemon does.
@@ -74,6 +75,9 @@ func (c *Config) Validate(m *icmap.Map) error {
 	}
 	if t.Transport != Knet && c.Crypto.Enabled() {
 		bad("crypto_cipher & crypto_hash are only valid for the Knet transport.")
+	}
+	if err := fips.CheckHash(c.Crypto.Hash); err != nil && c.Crypto.Enabled() {
+		bad("%v%s", err, c.origin.of("totem.crypto_hash"))
 	}
 	if t.NetMTU == 0 {
 		t.NetMTU = UDPNetMTU

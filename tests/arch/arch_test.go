@@ -44,7 +44,7 @@ var layers = []struct {
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
-	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},
+	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/fips", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},
 	{paths: []string{"daemon/loop"}, among: true},
 	{paths: []string{"daemon/net"}, among: true},
 	{paths: []string{"daemon/guardian"}},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/component"
 	"github.com/corosync-go/corosync/daemon/guardian"
+	"github.com/corosync-go/corosync/daemon/internal/fips"
 	"github.com/corosync-go/corosync/daemon/internal/server"
 	"github.com/corosync-go/corosync/daemon/internal/stwguard"
 	"github.com/corosync-go/corosync/daemon/internal/upgrade"
@@ -38,6 +39,10 @@ func main() {
 	}
 	if os.Args[0] == component.Launcher {
 		os.Exit(component.Launch(os.Args))
+	}
+	if err := fips.FollowKernel(); err != nil {
+		fmt.Fprintln(os.Stderr, "corosync:", err)
+		os.Exit(server.ExitUsage)
 	}
 	stwguard.Start(server.MaxRuntimeStall)
 	server.Commit = commit

@@ -9,6 +9,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/fips"
 	"github.com/corosync-go/corosync/daemon/internal/health"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
@@ -76,6 +77,9 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 		if !s.Test {
 			log.Noticef("Corosync Cluster Engine %s starting up", version)
 			log.Infof("Corosync built-in features:%s", features)
+			if mode := fips.Describe(); mode != "" {
+				log.Noticef("%s", mode)
+			}
 		}
 	}
 	// A user who tests a file wants to see what is wrong, wherever the daemon would log.

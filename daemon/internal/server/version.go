@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/fips"
 )
 
 // version is the release that this daemon stands in for: what pcs and others read.
@@ -27,15 +28,22 @@ func ShowVersion(w io.Writer) {
 	_, _ = fmt.Fprintf(w, "Available crypto ciphers: %s\n", strings.Join(config.Values("totem.crypto_cipher"), " "))
 	_, _ = fmt.Fprintf(w, "Available crypto hashes: %s\n", strings.Join(config.Values("totem.crypto_hash"), " "))
 	_, _ = fmt.Fprintf(w, "Available compression models: %s\n", strings.Join(config.Values("totem.knet_compression_model"), " "))
+	if mode := fips.Describe(); mode != "" {
+		_, _ = fmt.Fprintln(w, mode)
+	}
 }
 
-// source is the commit that this program was built from.
+// source is the commit that this program was built from, or the version of its module.
 func source() string {
 	if Commit != "" {
 		return Commit
 	}
 	name, changed := "unknown", ""
 	if info, ok := debug.ReadBuildInfo(); ok {
+		// go install builds from a module's archive, which has a version but no repository.
+		if v := info.Main.Version; v != "" && v != "(devel)" {
+			name = v
+		}
 		for _, s := range info.Settings {
 			switch {
 			case s.Key == "vcs.revision" && len(s.Value) > 12:

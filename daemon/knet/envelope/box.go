@@ -233,7 +233,7 @@ func unpad(p []byte) (int, error) {
 }
 
 // Wipe overwrites all that was derived from the key, except the key schedule of the standard library's
-// AES, which CPUs without AES-NI use. The Box cannot be used afterwards. The caller
+// AES, which CPUs without AES-NI use, and the HMAC state in FIPS mode. The Box cannot be used afterwards. The caller
 // overwrites its own copy of the key.
 func (b *Box) Wipe() {
 	b.mac.wipe()

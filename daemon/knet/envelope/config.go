@@ -8,6 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"hash"
+
+	"github.com/corosync-go/corosync/daemon/internal/fips"
 )
 
 // Lengths of the private key, of which the cipher takes the beginning and the hash all.
@@ -60,17 +62,20 @@ func New(c Config) (*Box, error) {
 	case len(c.Key) < MinKey || len(c.Key) > MaxKey:
 		return nil, fmt.Errorf("%w: the key has %d bytes, but must have %d to %d", ErrConfig, len(c.Key), MinKey, MaxKey)
 	}
+	if err := fips.CheckHash(c.Hash); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrConfig, err)
+	}
 	err := checkMAC(c.Hash, newHash)
 	if err == nil && keySize > 0 {
-		err = checkCBC(newCBC, keySize)
+		err = checkCBC(selectCBC, keySize)
 	}
 	if err != nil {
 		return nil, err
 	}
-	b := &Box{mac: newMAC(c.Hash, newHash, c.Key)}
+	b := &Box{mac: selectMAC(c.Hash, newHash, c.Key)}
 	b.hashSize = newHash().Size()
 	if keySize > 0 {
-		b.cbc = newCBC(c.Key[:keySize])
+		b.cbc = selectCBC(c.Key[:keySize])
 		b.saltSize, b.blockSize = saltSize, blockSize
 	}
 	return b, nil

@@ -14,5 +14,7 @@
 // Packets that are sent or received together are faster together: SealMany and OpenMany work on
 // several side by side, since CBC encryption and SHA-256 of one packet leave most of a core idle.
 //
+// In FIPS mode, Go's cryptographic module does all the work, one packet at a time.
+//
 // The layout is that of libknet's crypto.c and its models nss, openssl and gcrypt.
 package envelope

@@ -70,7 +70,7 @@ func checkCBC(create func(key []byte) cbc, keySize int) error {
 // checkMAC runs the known-answer test on the HMAC with the named hash.
 func checkMAC(name string, newHash func() hash.Hash) error {
 	key := countingBytes(testMACKeyBytes)
-	m := newMAC(name, newHash, key)
+	m := selectMAC(name, newHash, key)
 	clear(key)
 	var tags [testFrames][maxHash]byte
 	m.sum(tags[:], knownFrames())

@@ -1,3 +1,5 @@
+//go:build !purego
+
 #include "textflag.h"
 
 // The constants of FIPS 180-4, 4.2.2.
