@@ -6,7 +6,7 @@
 #
 #   install-debian.sh          everything for `make test`
 #   install-debian.sh minimal  without Pacemaker and qdevice
-#   install-debian.sh long     also what `make test-long` needs: RPM tools, a cross compiler, QEMU, etcd
+#   install-debian.sh long     also what `make test-long` needs: RPM tools, QEMU, etcd
 set -eu
 
 if [ "$(id -u)" != 0 ]; then
@@ -26,11 +26,13 @@ if [ "${1:-}" != minimal ]; then
         corosync-qdevice corosync-qnetd corosync-notifyd corosync-vqsim
         sbd dlm-controld pcs logrotate
         mmdebstrap debhelper dpkg-dev apt-utils
-        clang libclang-rt-dev
+        clang libclang-rt-dev pkg-config
+        gcc-aarch64-linux-gnu libc6-dev-arm64-cross gcc-powerpc64le-linux-gnu libc6-dev-ppc64el-cross
+        gcc-s390x-linux-gnu libc6-dev-s390x-cross
     )
 fi
 if [ "${1:-}" = long ]; then
-    packages+=(rpm createrepo-c gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-x86 qemu-utils e2fsprogs etcd-server)
+    packages+=(rpm createrepo-c qemu-system-{x86,arm,ppc,misc} qemu-utils e2fsprogs cpio kmod etcd-server)
 fi
 
 missing=()

@@ -72,7 +72,7 @@ Relations.
 # What Fedora's other packages provide.
 %package -n rest
 Summary: The rest of the system
-Provides: /bin/sh /sbin/ldconfig rtld(GNU_HASH) libqb.so.100()(64bit) libqb-devel pkgconfig(libqb) /usr/bin/pkg-config %{libc}
+Provides: /bin/sh /usr/sbin/useradd /sbin/ldconfig rtld(GNU_HASH) libqb.so.100()(64bit) libqb-devel pkgconfig(libqb) /usr/bin/pkg-config %{libc}
 
 %description -n rest
 The rest of the system.
