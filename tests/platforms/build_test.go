@@ -1,0 +1,153 @@
+//go:build linux
+
+package platforms
+
+import (
+	"debug/elf"
+	"go/version"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const top = "../.."
+
+// architecture has the names of one processor.
+type architecture struct {
+	goarch, debian, gnu string
+	machine             elf.Machine
+}
+
+var (
+	amd64   = architecture{"amd64", "amd64", "x86_64", elf.EM_X86_64}
+	arm64   = architecture{"arm64", "arm64", "aarch64", elf.EM_AARCH64}
+	ppc64le = architecture{"ppc64le", "ppc64el", "powerpc64le", elf.EM_PPC64}
+	s390x   = architecture{"s390x", "s390x", "s390x", elf.EM_S390}
+
+	architectures = []architecture{amd64, arm64, ppc64le, s390x}
+)
+
+func (a architecture) compiler() string { return a.gnu + "-linux-gnu-gcc" }
+
+func need(t *testing.T, programs ...string) {
+	t.Helper()
+	for _, p := range programs {
+		if _, err := exec.LookPath(p); err != nil {
+			t.Skipf("skip: %s is not installed", p)
+		}
+	}
+}
+
+func long(t *testing.T) {
+	t.Helper()
+	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
+		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func try(argv ...string) (string, error) {
+	out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput()
+	return string(out), err
+}
+
+func run(t *testing.T, argv ...string) string {
+	t.Helper()
+	out, err := try(argv...)
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", strings.Join(argv, " "), err, out)
+	}
+	return out
+}
+
+// install runs `make install` with the prefix /opt/corosync, and returns its DESTDIR. The low priority spares the tests
+// of other packages, which have timeouts.
+func install(t *testing.T, a architecture, variables ...string) string {
+	t.Helper()
+	need(t, "make", a.compiler())
+	destdir := t.TempDir()
+	run(t, append([]string{"nice", "-n19", "make", "-s", "-C", top, "install", "BUILDDIR=" + t.TempDir(), "DESTDIR=" + destdir, "PREFIX=" + prefix,
+		"SYSCONFDIR=" + prefix + "/etc", "GOARCH=" + a.goarch, "CC=" + a.compiler()}, variables...)...)
+	return destdir
+}
+
+const prefix = "/opt/corosync"
+
+// Everything compiles for each architecture, and asks no more of glibc than release 2.28 has.
+func TestCrossCompile(t *testing.T) {
+	for _, a := range architectures {
+		t.Run(a.goarch, func(t *testing.T) {
+			dir := install(t, a) + prefix
+			for _, pattern := range []string{"sbin/*", "bin/*", "lib/libcorosync-go*.so", "lib/*.so.*.*", "lib/corosync/*"} {
+				files, _ := filepath.Glob(filepath.Join(dir, pattern))
+				if len(files) == 0 {
+					t.Errorf("nothing is installed as %s", pattern)
+				}
+				for _, file := range files {
+					checkELF(t, a, file)
+				}
+			}
+		})
+	}
+}
+
+// movedIntoLibc matches the functions that glibc 2.28 has only in libpthread or libdl.
+func movedIntoLibc(name string) bool {
+	return strings.HasPrefix(name, "sem_") || slices.Contains([]string{"pthread_create", "pthread_join", "pthread_sigmask", "dlopen", "dlsym"}, name)
+}
+
+func checkELF(t *testing.T, a architecture, file string) {
+	t.Helper()
+	f, err := elf.Open(file)
+	must(t, err)
+	defer func() { _ = f.Close() }()
+	if f.Machine != a.machine {
+		t.Errorf("%s is for %v", file, f.Machine)
+	}
+	symbols, _ := f.ImportedSymbols() // a static executable has none
+	for _, s := range symbols {
+		release, ok := strings.CutPrefix(s.Version, "GLIBC_")
+		if ok && version.Compare("go"+release, "go2.28.0") > 0 || s.Library == "libc.so.6" && movedIntoLibc(s.Name) {
+			t.Errorf("%s needs %s@%s of %s", filepath.Base(file), s.Name, s.Version, s.Library)
+		}
+	}
+}
+
+func TestRefuses32Bits(t *testing.T) {
+	need(t, "make")
+	for _, argv := range [][]string{
+		{"make", "-s", "-C", top, "BUILDDIR=" + t.TempDir(), "GOARCH=arm"},
+		{"env", "GOARCH=386", "go", "build", top + "/libcorosync-go/qbipc"},
+	} {
+		if out, err := try(argv...); err == nil || !strings.Contains(out, "needs a 64-bit architecture") {
+			t.Errorf("%v: %v\n%s", argv, err, out)
+		}
+	}
+}
+
+// The go command downloads the toolchain into GOMODCACHE, where it refuses overlays.
+func TestNextGoRelease(t *testing.T) {
+	long(t)
+	need(t, "make", "gcc")
+	t.Setenv("GOTOOLCHAIN", "go1.27.3")
+	if out, err := try("go", "version"); err != nil {
+		t.Skipf("skip: cannot download the toolchain: %s", out)
+	}
+	build := t.TempDir()
+	if out := run(t, "make", "-s", "-C", top, "demo", "BUILDDIR="+build); strings.Contains(out, "unpatched") {
+		t.Errorf("the runtime patches do not apply:\n%s", out)
+	}
+	if out := run(t, "go", "version", build+"/libcorosync-go.so"); !strings.Contains(out, "go1.27.3") {
+		t.Errorf("built with another release: %s", out)
+	}
+	run(t, "env", "-u", "COROSYNC_LONG_TESTS", "go", "test", "-count=1", "-timeout=30m", top+"/tests/capi", top+"/libcorosync-go/core/overlay")
+}
