@@ -135,7 +135,24 @@ func (s *Supervisor) start(c *component, program string, then func(*process, err
 	})
 }
 
+// checkPidfd fails on an old kernel, and under a filter that hides these system calls. A component would start there, but
+// nothing could stop it or the applications that it supervises.
+func checkPidfd() error {
+	fd, err := unix.PidfdOpen(os.Getpid(), 0)
+	if err == nil {
+		err = unix.PidfdSendSignal(fd, 0, nil, 0)
+		unix.Close(fd)
+	}
+	if err == unix.ENOSYS || err == unix.EPERM {
+		return fmt.Errorf("this kernel does not support pidfd, or a system call filter hides it: %w", err)
+	}
+	return nil
+}
+
 func (p *process) start(name string, door int, stateDir string) error {
+	if err := checkPidfd(); err != nil {
+		return err
+	}
 	notice, address, err := hear()
 	if err != nil {
 		return err
