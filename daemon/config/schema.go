@@ -105,7 +105,8 @@ var Schema = []Key{
 		Values:  []string{"none", "md5", "sha1", "sha256", "sha384", "sha512"},
 		Refusal: "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512", Help: `
 		HMAC that authenticates knet traffic. Without it, any host that can reach the port can forge cluster messages.
-		It requires a key and the same value on all nodes. Use sha256 or stronger; md5 and sha1 exist for compatibility.`},
+		It requires a key and the same value on all nodes. Use sha256 or stronger; md5 and sha1 exist for compatibility,
+		and are refused in FIPS mode.`},
 	{Name: "totem.secauth", Type: str, Default: "off", Help: `
 		With on, crypto_cipher defaults to aes256 and crypto_hash to sha256. It exists for older files; prefer setting
 		those two keys.`},
