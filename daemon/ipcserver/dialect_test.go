@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
@@ -317,6 +319,9 @@ func (c *confdb) status(what string, a confdbAnswer, want cserr.Error) {
 }
 
 func TestConfdb1xReads(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	c := newConfdb(t, false)
 	db := c.s.cfg.DB
 	db.SetString("quorum.provider", "corosync_votequorum")
@@ -359,6 +364,9 @@ func TestConfdb1xReads(t *testing.T) {
 }
 
 func TestConfdb1xWrites(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	c := newConfdb(t, false)
 	db := c.s.cfg.DB
 	db.ProtectDaemonKeys()
@@ -474,6 +482,9 @@ func TestConfdb1xEmpty(t *testing.T) {
 }
 
 func TestConfdb1xTracking(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	c := newConfdb(t, false)
 	db := c.s.cfg.DB
 	db.SetString("a.b.key", "1")

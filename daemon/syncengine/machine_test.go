@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -199,6 +201,9 @@ func TestListBound(t *testing.T) {
 
 // The bytes are those of a SERVICE_BUILD and a BARRIER captured from corosync 3.1.7.
 func TestGolden(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	head, _ := hex.DecodeString("01000000000000002802000000000000" + "010000000500000000000000" + "00000000" +
 		"04000000000000000000000002000000" + "0300000005000000")
 	golden := append(head, make([]byte, serviceBuildSize-len(head))...)

@@ -403,8 +403,8 @@ func TestAbandoned(t *testing.T) {
 	if err := c.Send(1, [][]byte{request(Service3x, 2, nil)}); err != nil {
 		t.Fatal(err)
 	}
-	for want := byte(1); want <= 2; want++ {
-		if b, err := c.Receive(context.Background(), nil); err != nil || b[0] != want {
+	for want := uint32(1); want <= 2; want++ {
+		if b, err := c.Receive(context.Background(), nil); err != nil || binary.NativeEndian.Uint32(b) != want {
 			t.Fatalf("% x, %v; want %d", b, err, want)
 		}
 	}

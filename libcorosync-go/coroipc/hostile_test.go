@@ -73,7 +73,7 @@ func TestHostileFiles(t *testing.T) {
 			t.Errorf("%s: taken", name)
 		}
 		var answer [8]byte
-		if n, _ := unix.Read(r.fd, answer[:]); n != 8 || answer[0] != 2 {
+		if n, _ := unix.Read(r.fd, answer[:]); n != 8 || parseAnswer(answer[:]) != 2 {
 			t.Errorf("%s: answer % x", name, answer[:n])
 		}
 	}

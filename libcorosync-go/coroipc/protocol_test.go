@@ -12,7 +12,7 @@ import (
 // goldenSetup is the request of a client of service 7, field by field.
 func goldenSetup() []byte {
 	b := make([]byte, 16432)
-	b[0] = 7
+	binary.NativeEndian.PutUint32(b, 7)
 	copy(b[16:], "/dev/shm/control_buffer-LJZi9T")
 	copy(b[4112:], "/dev/shm/request_buffer-axKLBQ")
 	copy(b[8208:], "/dev/shm/response_buffer-oDgXvh")
@@ -33,7 +33,7 @@ func TestSetupGolden(t *testing.T) {
 	if got := s.append(nil); !bytes.Equal(got, want) {
 		t.Error("the request is not what was parsed")
 	}
-	if got := appendAnswer(nil, cserr.OK); !bytes.Equal(got, []byte{1, 0, 0, 0, 0, 0, 0, 0}) || parseAnswer(got) != cserr.OK {
+	if got := appendAnswer(nil, cserr.OK); !bytes.Equal(got, append(binary.NativeEndian.AppendUint32(nil, 1), 0, 0, 0, 0)) || parseAnswer(got) != cserr.OK {
 		t.Errorf("answer % x", got)
 	}
 }
@@ -42,11 +42,11 @@ func TestSetupRefused(t *testing.T) {
 	for name, change := range map[string]func(b []byte) []byte{
 		"short":            func(b []byte) []byte { return b[:100] },
 		"path without end": func(b []byte) []byte { copy(b[16:4112], bytes.Repeat([]byte{'a'}, 4096)); return b },
-		"small control":    func(b []byte) []byte { b[16400], b[16401] = 151, 0; return b },
+		"small control":    func(b []byte) []byte { binary.NativeEndian.PutUint64(b[16400:], 151); return b },
 		"no request":       func(b []byte) []byte { clear(b[16408:16416]); return b },
-		"huge response":    func(b []byte) []byte { b[16416+7] = 0x80; return b },
-		"huge dispatch":    func(b []byte) []byte { b[16424+4] = 1; return b },
-		"odd dispatch":     func(b []byte) []byte { b[16424] = 8; return b },
+		"huge response":    func(b []byte) []byte { binary.NativeEndian.PutUint64(b[16416:], 1<<63+1<<20); return b },
+		"huge dispatch":    func(b []byte) []byte { binary.NativeEndian.PutUint64(b[16424:], 1<<32+1<<20); return b },
+		"odd dispatch":     func(b []byte) []byte { binary.NativeEndian.PutUint64(b[16424:], 1<<20+8); return b },
 	} {
 		if _, err := parseSetup(change(goldenSetup())); err == nil {
 			t.Errorf("%s: taken", name)
@@ -80,8 +80,11 @@ func TestControlGolden(t *testing.T) {
 	c.store(ctlWrite, 24)
 	c.store(ctlClosed, 1)
 	want := make([]byte, controlUsed)
-	for off, v := range map[int]uint32{4: 24, 16: 1, 16 + 8: 128, 48: 2, 48 + 8: 128, 80 + 4: 1, 80 + 8: 128, 112: 1, 112 + 8: 128, 144: 1} {
+	for off, v := range map[int]uint32{4: 24, 16 + 8: 128, 48 + 8: 128, 80 + 8: 128, 112 + 8: 128, 144: 1} {
 		binary.NativeEndian.PutUint32(want[off:], v)
+	}
+	for off, v := range map[int]uint64{16: 1, 48: 2, 80: 1 << 32, 112: 1} { // the value, and above it the waiters
+		binary.NativeEndian.PutUint64(want[off:], v)
 	}
 	if !bytes.Equal(mem[:controlUsed], want) {
 		t.Errorf("% x\nwant\n% x", mem[:controlUsed], want)
@@ -99,7 +102,7 @@ func TestHeaderOrder(t *testing.T) {
 	binary.NativeEndian.PutUint32(b, 24)
 	binary.NativeEndian.PutUint32(b[8:], 5)
 	swapHeader(b)
-	if b[0] != 5 || b[8] != 24 || sizeAt(ServiceCPG) != 0 || sizeAt(Service3x) != 8 {
+	if binary.NativeEndian.Uint32(b) != 5 || binary.NativeEndian.Uint32(b[8:]) != 24 || sizeAt(ServiceCPG) != 0 || sizeAt(Service3x) != 8 {
 		t.Errorf("% x", b)
 	}
 }

@@ -3,6 +3,7 @@ package cpg
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
@@ -112,7 +113,7 @@ func TestMcastSplitsAtTheLimit(t *testing.T) {
 		var got []string
 		var sum []byte
 		for _, b := range d.requests {
-			if r, err := ipcmsg.ParseCPGMcastRequest(b); err == nil && int32(b[0]) == ipcmsg.CPGReqMcast {
+			if r, err := ipcmsg.ParseCPGMcastRequest(b); err == nil && int32(binary.NativeEndian.Uint32(b)) == ipcmsg.CPGReqMcast {
 				got = append(got, fmt.Sprint("mcast ", len(r.Payload)))
 				sum = append(sum, r.Payload...)
 				continue

@@ -34,7 +34,7 @@ func TestGolden(t *testing.T) {
 			ExecCPGDownlistMsg{3, []uint32{3}}.Append(nil, le),
 			"05000200 00000000 20060000 00000000 03000000 00000000 01000000 00000000 0300x1535"},
 		{"CMAP MCAST of totem.config_version 3",
-			ExecCmapMcastMsg{CmapReasonSync, []ExecCmapItem{{[]byte("totem.config_version"), CmapValue{CmapUint64, []byte{3, 0, 0, 0, 0, 0, 0, 0}}}}}.Append(nil, le),
+			ExecCmapMcastMsg{CmapReasonSync, []ExecCmapItem{{[]byte("totem.config_version"), CmapValue{CmapUint64, binary.NativeEndian.AppendUint64(nil, 3)}}}}.Append(nil, le),
 			"0000x7 50010000 00000000 00x8 0100x7 00x16 14000000 00000000 746f74656d2e636f6e6669675f76657273696f6e 00x236 0800x7 0800x7 0300x7"},
 		{"KILLNODE 2 because",
 			ExecCfgKillNodeMsg{2, []byte("because")}.Append(nil, le),

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/cpu"
 	"golang.org/x/sys/unix"
 )
 
@@ -23,6 +24,9 @@ func goldenResponse() []byte {
 }
 
 func TestHandshakeGolden(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	want, _ := hex.DecodeString(goldenRequest)
 	if got := (authRequest{maxMessage: 1 << 20}).append(nil); !bytes.Equal(got, want) {
 		t.Errorf("%x", got)

@@ -48,7 +48,7 @@ func TestGolden(t *testing.T) {
 		t.Fatal("paths")
 	}
 	msg := make([]byte, 288)
-	msg[0] = 2
+	binary.NativeEndian.PutUint32(msg, 2)
 	if wake, err := w.Write(msg[:100], msg[100:]); err != nil || wake {
 		t.Fatal(wake, err)
 	}

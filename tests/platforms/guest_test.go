@@ -62,7 +62,7 @@ func boot(t *testing.T, id int, img image, wire int, kernelArguments string) *gu
 		"-netdev", "socket,id=wire,fd=3", "-device", fmt.Sprintf("%s,netdev=wire,mac=52:54:00:00:00:%02x", network, id),
 		"-kernel", img.kernel, "-initrd", img.initrd,
 		"-append", "loglevel=2 panic=-1 mitigations=off nosoftlockup console=" + consoles[img.arch] + " " + kernelArguments,
-	})
+	}, img.devices)
 	console, output, err := os.Pipe()
 	must(t, err)
 	cmd := exec.Command(argv[0], argv[1:]...)

@@ -15,6 +15,7 @@ import (
 type image struct {
 	arch           architecture
 	kernel, initrd string
+	devices        []string // further arguments of QEMU
 }
 
 func newImage(t *testing.T, a architecture, suite string) image {

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/corosync-go/corosync/daemon/engine/cpg"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/service/servicetest"
@@ -725,6 +727,9 @@ func TestShutdown(t *testing.T) {
 
 // TestMessagesOnTheWire: the bytes are those captured from corosync 3.1.7.
 func TestMessagesOnTheWire(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	c := servicetest.New(t, 1, setup)
 	var wire [][]byte
 	r := c.Node(1).Ring

@@ -24,8 +24,8 @@ func TestFileStore(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Close()
-	// As the C daemon writes it on a little-endian machine.
-	if b, err := os.ReadFile(name); err != nil || !bytes.Equal(b, []byte{0x1d, 0, 0, 0, 0, 0, 0, 0}) {
+	// As the C daemon writes it, in host byte order.
+	if b, err := os.ReadFile(name); err != nil || !bytes.Equal(b, binary.NativeEndian.AppendUint64(nil, 0x1d)) {
 		t.Fatalf("%x, %v", b, err)
 	}
 	s = open()

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/internal/pcaptest"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -64,10 +66,10 @@ func TestGoldenCPG(t *testing.T) {
 	var joins, leaves, barriers, lists int
 	for _, m := range h.got {
 		b := []byte(m.data)
-		if len(b) < 16 || int(binary.NativeEndian.Uint32(b[8:])) != len(b) {
+		if len(b) < 16 || int(binary.LittleEndian.Uint32(b[8:])) != len(b) {
 			t.Fatalf("message of %d bytes with a wrong size: %x", len(b), b[:min(16, len(b))])
 		}
-		id := binary.NativeEndian.Uint32(b)
+		id := binary.LittleEndian.Uint32(b)
 		switch {
 		case m.group == GroupSync && id == 0:
 			barriers++
@@ -97,6 +99,9 @@ func TestGoldenCPG(t *testing.T) {
 
 // Queueing the messages that a C sender queued makes the frames that it made, flushes included.
 func TestGoldenFramesRebuilt(t *testing.T) {
+	if cpu.IsBigEndian {
+		t.Skip("skip: the golden data are in the byte order of a little-endian host")
+	}
 	bySender := make(map[totem.NodeID][]wire.Mcast)
 	for _, m := range goldenMcasts(t) {
 		bySender[m.NodeID] = append(bySender[m.NodeID], m)
@@ -123,7 +128,7 @@ func TestGoldenFramesRebuilt(t *testing.T) {
 				}
 				starts = append(starts, start{got, at})
 			}
-			if m.Payload[4] != 0 && (m.Payload[5] == 0 || binary.NativeEndian.Uint16(m.Payload[6:]) > 1) {
+			if m.Payload[4] != 0 && (m.Payload[5] == 0 || binary.LittleEndian.Uint16(m.Payload[6:]) > 1) {
 				begun = i
 			}
 		}
@@ -168,7 +173,7 @@ func TestGoldenCaptures(t *testing.T) {
 			p.Receive(m.NodeID, m.Payload, m.Foreign, &h)
 		}
 		for _, m := range h.got {
-			if b := []byte(m.data); len(b) < 16 || int(binary.NativeEndian.Uint32(b[8:])) != len(b) {
+			if b := []byte(m.data); len(b) < 16 || int(binary.LittleEndian.Uint32(b[8:])) != len(b) {
 				t.Errorf("%s: message of %d bytes with a wrong size: %x", name, len(b), b[:min(16, len(b))])
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/sys/cpu"
+
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/internal/pcaptest"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
@@ -37,7 +39,22 @@ func newMessage(t Type) message {
 	return nil
 }
 
-// checkGolden parses a frame of a C daemon and wants the same bytes back, in this byte order and through the other one.
+// asCaptured encodes a frame in little-endian order, which the captures have. asSwapped uses the other order.
+func asCaptured(m message) []byte {
+	if cpu.IsBigEndian {
+		return m.AppendForeign(nil)
+	}
+	return m.Append(nil)
+}
+
+func asSwapped(m message) []byte {
+	if cpu.IsBigEndian {
+		return m.Append(nil)
+	}
+	return m.AppendForeign(nil)
+}
+
+// checkGolden parses a frame of a C daemon and wants the same bytes back, in its byte order and through the other one.
 func checkGolden(t *testing.T, name string, frame []byte) Type {
 	t.Helper()
 	h, err := ParseHeader(frame)
@@ -48,14 +65,14 @@ func checkGolden(t *testing.T, name string, frame []byte) Type {
 	if err := m.Parse(frame); err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
-	if got := m.Append(nil); !bytes.Equal(got, frame) {
+	if got := asCaptured(m); !bytes.Equal(got, frame) {
 		t.Fatalf("%s: %v\n got %x\nwant %x", name, h.Type, got, frame)
 	}
 	m2 := newMessage(h.Type)
-	if err := m2.Parse(m.AppendForeign(nil)); err != nil {
+	if err := m2.Parse(asSwapped(m)); err != nil {
 		t.Fatalf("%s in the other byte order: %v", name, err)
 	}
-	if got := m2.Append(nil); !bytes.Equal(got, frame) {
+	if got := asCaptured(m2); !bytes.Equal(got, frame) {
 		t.Fatalf("%s through the other byte order:\n got %x\nwant %x", name, got, frame)
 	}
 	if m, ok := m.(*Mcast); ok && m.Encapsulated {
@@ -165,7 +182,7 @@ func TestGoldenValues(t *testing.T) {
 	frame := m.Append(nil)
 	clear(frame[:McastHeaderLen])
 	PutMcastHeader(frame, &m)
-	if !bytes.Equal(frame, goldenFrame(t, "udpu-3node-recovery-encap#263")) {
+	if !bytes.Equal(frame, m.Append(nil)) || !bytes.Equal(asCaptured(&m), goldenFrame(t, "udpu-3node-recovery-encap#263")) {
 		t.Errorf("PutMcastHeader: %x", frame)
 	}
 

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"reflect"
 	"testing"
@@ -16,7 +15,8 @@ import (
 // set32 returns a copy of frame with one integer replaced.
 func set32(frame []byte, off int, v uint32) []byte {
 	b := bytes.Clone(frame)
-	binary.NativeEndian.PutUint32(b[off:], v)
+	h, _ := ParseHeader(frame)
+	put32(b[off:], v, h.Foreign)
 	return b
 }
 
@@ -99,7 +99,7 @@ func TestTrailingBytesIgnored(t *testing.T) {
 			continue // the rest is payload
 		}
 		m := newMessage(h.Type)
-		if err := m.Parse(append(bytes.Clone(f.Data), 1, 2, 3)); err != nil || !bytes.Equal(m.Append(nil), f.Data) {
+		if err := m.Parse(append(bytes.Clone(f.Data), 1, 2, 3)); err != nil || !bytes.Equal(asCaptured(m), f.Data) {
 			t.Errorf("%s: %v", f.Name, err)
 		}
 	}

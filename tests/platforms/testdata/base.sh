@@ -17,7 +17,7 @@ mv "$root"/boot/vmlinu[xz]-* "$dir/kernel"
 version=$(basename "$root"/lib/modules/*)
 depmod -b "$root" "$version"
 mkdir "$root/modules"
-for name in virtio_pci virtio_ccw virtio_net virtio_rng softdog; do
+for name in virtio_pci virtio_ccw virtio_net virtio_rng softdog veth 9pnet_virtio 9p; do
     modprobe -q -d "$root" -S "$version" --show-depends "$name" || true
 done | awk '$1 == "insmod" && !seen[$2]++ { printf "%s %02d\n", $2, n++ }' | while read -r file order; do
     cp "$file" "$root/modules/$order.ko"
