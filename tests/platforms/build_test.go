@@ -96,8 +96,22 @@ func TestCrossCompile(t *testing.T) {
 					checkELF(t, a, file)
 				}
 			}
+			if a != amd64 {
+				t.Run("first call", func(t *testing.T) { firstCall(t, a, dir) })
+			}
 		})
 	}
+}
+
+// firstCall loads the core under QEMU's user mode, and lets it look for a daemon in an empty network namespace.
+func firstCall(t *testing.T, a architecture, dir string) {
+	emulator := "qemu-" + strings.Replace(a.gnu, "powerpc", "ppc", 1)
+	need(t, emulator)
+	needNamespace(t)
+	must(t, os.WriteFile(dir+"/client.c", []byte(client), 0o644))
+	run(t, a.compiler(), "-o", dir+"/client", dir+"/client.c", "-I"+dir+"/include", "-L"+dir+"/lib", "-Wl,-rpath,"+dir+"/lib", "-Wl,-rpath-link,"+dir+"/lib", "-lcpg")
+	out := run(t, "unshare", "-rn", emulator, "-L", "/usr/"+a.gnu+"-linux-gnu", "-E", "LD_DEBUG=files", dir+"/client")
+	checkClient(t, dir, out)
 }
 
 // movedIntoLibc matches the functions that glibc 2.28 has only in libpthread or libdl.

@@ -73,7 +73,7 @@ func awaitQuorum(t *testing.T, pair [2]*guest) {
 func exchange(t *testing.T, pair [2]*guest, protocol string) {
 	t.Helper()
 	pair[0].start(t, ourLibraries+"COROSYNC_IPC="+protocol+" /test/exchange 2")
-	pair[1].start(t, "/test/exchange 2")
+	pair[1].start(t, "/test/exchange 2 2>/dev/null") // Debian's libcpg prints its retries
 	first, ok1 := pair[0].finish(t)
 	second, ok2 := pair[1].finish(t)
 	if !ok1 || !ok2 || first != second || !strings.HasPrefix(first, "42 messages") {

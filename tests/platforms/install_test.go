@@ -17,12 +17,25 @@ const client = `#include <stdio.h>
 int main(void) { cpg_handle_t h; printf("%d\n", cpg_initialize(&h, 0)); return 0; }
 `
 
+func needNamespace(t *testing.T) {
+	t.Helper()
+	if out, err := try("unshare", "-rn", "true"); err != nil {
+		t.Skipf("skip: needs a network namespace, to be away from this machine's daemon: %v %s", err, out)
+	}
+}
+
+// checkClient checks the output of client with LD_DEBUG=files.
+func checkClient(t *testing.T, dir, out string) {
+	t.Helper()
+	if !strings.Contains(out, "calling init: "+dir+"/lib/libcorosync-go.so") || !strings.Contains(out, "\n2\n") {
+		t.Errorf("want our core and CS_ERR_LIBRARY:\n%s", out)
+	}
+}
+
 // A program finds our libraries in their prefix, also if it has loaded the distribution's libcorosync_common first.
 func TestPrefix(t *testing.T) {
-	need(t, "make", "gcc", "pkg-config", "unshare")
-	if out, err := try("unshare", "-rn", "true"); err != nil {
-		t.Skipf("skip: needs a network namespace, to be away from this machine's daemon: %s", out)
-	}
+	need(t, "make", "gcc", "pkg-config")
+	needNamespace(t)
 	dir := t.TempDir()
 	run(t, "nice", "-n19", "make", "-s", "-C", top, "install", "BUILDDIR="+t.TempDir(), "PREFIX="+dir, "SYSCONFDIR="+dir+"/etc", "LOCALSTATEDIR="+dir+"/var")
 	must(t, os.WriteFile(dir+"/client.c", []byte(client), 0o644))
@@ -32,10 +45,7 @@ func TestPrefix(t *testing.T) {
 
 	theirs, _ := filepath.Glob("/usr/lib/*/libcorosync_common.so.4")
 	for _, preload := range append(theirs, "") {
-		out := run(t, "unshare", "-rn", "env", "LD_PRELOAD="+preload, "LD_DEBUG=files", dir+"/client")
-		if !strings.Contains(out, "calling init: "+dir+"/lib/libcorosync-go.so") || !strings.Contains(out, "\n2\n") {
-			t.Errorf("with %q, want our core and CS_ERR_LIBRARY:\n%s", preload, out)
-		}
+		checkClient(t, dir, run(t, "unshare", "-rn", "env", "LD_PRELOAD="+preload, "LD_DEBUG=files", dir+"/client"))
 	}
 }
 
