@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include "host.h"
 
@@ -95,11 +96,17 @@ HIDDEN int __wrap_pthread_create(pthread_t *id, const pthread_attr_t *attr, void
 /* csgo_start starts the runtime and waits for it. It returns 0, or an errno after which it may be called again. */
 int csgo_start(void)
 {
+	static pid_t starter;
 	struct rlimit files;
 	int error;
 
 	if (!has_address_space())
 		return ENOMEM;
+	/* A child does not have the threads that its parent started before it failed. */
+	if (starter != getpid())
+		while (started > 0)
+			threads[--started].id = 0;
+	starter = getpid();
 	for (; started < THREADS; started++)
 		if ((error = start_thread(&threads[started])) != 0)
 			return error;
@@ -121,6 +128,7 @@ HIDDEN int __wrap_pthread_getattr_np(pthread_t id, pthread_attr_t *attr)
 {
 	struct thread *t = own_thread();
 
+	pthread_attr_init(attr);
 	return t != NULL ? pthread_attr_setstack(attr, t->stack_top - STACK_USED, STACK_USED) : ENOTSUP;
 }
 

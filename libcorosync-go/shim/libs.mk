@@ -53,7 +53,7 @@ GLIBC     = $(BUILDDIR)/glibc
 
 # The path of the stand-ins must not reach the build ID, or the build would depend on its directory.
 CORE_LDFLAGS = $(LDFLAGS) -X=runtime.godebugDefault=asyncpreemptoff=1,containermaxprocs=0,updatemaxprocs=0 \
-  -buildid= -extldflags '-Wl,--build-id -L$(abspath $(GLIBC))'
+  -buildid= -extldflags '-Wl,--build-id \"-L$(abspath $(GLIBC))\"'
 
 .PHONY: libs libs-core
 libs: ## compile the C libraries and their core into build/ (needs gcc)
@@ -66,7 +66,7 @@ libs: libs-core $(foreach l,$(LIBS),$(BUILDDIR)/lib$(l).so.$(LIBVER_$(l))) $(BUI
 endif
 
 $(GLIBC)/symbols: $(SHIMDIR)/glibc-stubs
-	$(SHIMDIR)/glibc-stubs $(GLIBC) $(CC)
+	$(SHIMDIR)/glibc-stubs $(GLIBC) $(CC) || { rm -f $@; exit 1; }
 
 # The process in which plug-ins of corosync 1.x run. They look for their functions in it.
 # The inline atoi of glibc 2.38 and later would need that release.

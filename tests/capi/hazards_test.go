@@ -180,6 +180,7 @@ var hazards = []hazard{
 	{mode: "resources limits as", plain: `failed to reserve|fatal error|child failed|child died|hangs`, build: linked},
 	{mode: "resources limits memlock", plain: "", build: linked}, // how far it goes depends on the limit of who runs the test
 	{mode: "resources processes", plain: "", build: linked},      // nor when the runtime starts further threads
+	{mode: "resources few-processes", plain: "", build: linked},
 	{mode: "resources generations 5 3", plain: "", build: linked},
 	{mode: "resources chroot proc", plain: "", build: linked},
 	{mode: "resources chroot bare", plain: "", build: linked},

@@ -243,6 +243,36 @@ static void mode_processes(void)
 		CHECK(pthread_join(thread[i], NULL) == 0);
 }
 
+/* The limit allows only some of the threads. A child that is forked then starts them all. */
+static void mode_few_processes(void)
+{
+	struct { uint32_t version; int pid; } head = { 0x20080522, 0 };
+	struct { uint32_t effective, permitted, inheritable; } data[2];
+	struct rlimit limit;
+	cpg_handle_t h;
+	pid_t pid;
+
+	CHECK(syscall(SYS_capget, &head, data) == 0);
+	data[0].effective &= ~(1u << 21 | 1u << 24);
+	data[0].permitted &= ~(1u << 21 | 1u << 24);
+	CHECK(syscall(SYS_capset, &head, data) == 0);
+	CHECK(getrlimit(RLIMIT_NPROC, &limit) == 0);
+	limit.rlim_cur = 3;
+	CHECK(setrlimit(RLIMIT_NPROC, &limit) == 0);
+	if (setresuid(64999, 0, 0) != 0) { /* a user without other processes */
+		printf("skip: no limit of processes for this user\n");
+		return;
+	}
+	IS(cpg_initialize(&h, NULL), CS_ERR_NO_RESOURCES);
+	CHECK(each_thread(NULL) > 0);
+	CHECK(setresuid(0, 0, 0) == 0);
+	pid = fork();
+	alarm(20);
+	join(on_message);
+	if (pid != 0)
+		child_ok(pid);
+}
+
 /* --- another root --- */
 
 /* The first call comes after chroot, to a directory that has what libqb needs: /dev/shm. argv[2]: "proc" or "bare". */
@@ -429,6 +459,7 @@ static const struct mode modes[] = {
 	{ "limited", NULL, mode_limited, 2 },
 	{ "open-files", mode_open_files, NULL, 0 },
 	{ "processes", mode_processes, NULL, 0 },
+	{ "few-processes", mode_few_processes, NULL, 0 },
 	{ "chroot", NULL, mode_chroot, 1 },
 	{ "replaced", NULL, mode_replaced, 1 },
 	{ "generations", NULL, mode_generations, 2 },
