@@ -140,6 +140,7 @@ func testPlatform(t *testing.T, img image) {
 	t.Run("watchdog", func(t *testing.T) {
 		g.startDaemon(t, ourDaemon, encrypted, "resources {\nwatchdog_device: /dev/watchdog\nwatchdog_timeout: 77\n}")
 		g.await(t, "corosync-cmapctl -g resources.watchdog_timeout | grep '= 77'")
+		g.run(t, "grep 'Watchdog timeout is now 77' /tmp/log") // as read back from the kernel
 	})
 }
 

@@ -36,7 +36,7 @@ func newImage(t *testing.T, a architecture, suite string) image {
 		run(t, top+"/libcorosync-go/shim/glibc-stubs", glibc, a.compiler())
 		run(t, a.compiler(), "-O1", "-w", "-I"+top+"/include", "-I"+glibc, "-o", root+"/test/"+filepath.Base(source), source+".c",
 			top+"/libcorosync-go/shim/glibc-start.c", "-Wl,--wrap=__libc_start_main", "-L"+glibc, "-L"+lib, "-Wl,-rpath-link,"+lib+":"+glibc,
-			"-Wl,--as-needed", "-lcpg", "-lcmap", "-lquorum", "-lvotequorum", "-lcfg", "-lpthread", "-ldl")
+			"-Wl,--as-needed", "-lcpg", "-lcmap", "-lquorum", "-lvotequorum", "-lcfg", "-lpthread", "-ldl", "-lrt")
 	}
 	run(t, "cp", "testdata/init", root)
 	img := image{arch: a, kernel: base + "/kernel", initrd: t.TempDir() + "/initrd"}

@@ -21,7 +21,7 @@ func TestMixedByteOrder(t *testing.T) {
 			exchange(t, pair, "qb")
 			for _, g := range pair {
 				g.run(t, warning)
-				t.Log(g.run(t, prefix+"/sbin/corosync-status || true; tail /tmp/log"))
+				g.run(t, prefix+"/sbin/corosync-status | grep -c ' member  *yes ' | grep -x 2")
 			}
 
 			pair[0].stopDaemon(t)
