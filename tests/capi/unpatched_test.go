@@ -16,7 +16,7 @@ func TestUnpatchedRuntime(t *testing.T) {
 	t.Setenv("UNPATCHED_RUNTIME", "1")
 	progs := hazardPrograms(t, dir)
 	for _, h := range hazards {
-		progs.run(t, dir, "qb", strings.Replace(h.mode, " 25000 30000", " 150000 2000000", 1))
+		progs.run(t, dir, "qb", strings.Replace(h.mode, " 25000 30000", " 80000 2000000", 1))
 	}
 	for _, when := range []string{"after", "before", "amid"} {
 		progs.run(t, dir, "qb", "fork cpg "+when)

@@ -140,7 +140,8 @@ func testPlatform(t *testing.T, img image) {
 	t.Run("watchdog", func(t *testing.T) {
 		g.startDaemon(t, ourDaemon, encrypted, "resources {\nwatchdog_device: /dev/watchdog\nwatchdog_timeout: 77\n}")
 		g.await(t, "corosync-cmapctl -g resources.watchdog_timeout | grep '= 77'")
-		g.run(t, "grep 'Watchdog timeout is now 77' /tmp/log") // as read back from the kernel
+		// The daemon warns if it reads another timeout back.
+		g.run(t, "grep -x 77 /sys/class/watchdog/watchdog0/timeout; ! grep 'Could not change the Watchdog timeout' /tmp/log")
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 
 const notice = `note: %v.
 note: The C libraries get the unpatched Go runtime. Pacemaker, dlm_controld and sbd work with it, but each client
-note: reserves 1.2 GB of address space, needs about 100 MB more if it locks its memory, and obeys GODEBUG and GOGC.
+note: reserves 1.2 GB of address space, needs about 35 MB more if it locks its memory, and obeys GODEBUG and GOGC.
 note: See "The unpatched runtime" in docs/c-api.md.
 `
 
