@@ -6,6 +6,12 @@ host=$(. /etc/os-release && echo "$VERSION_CODENAME")
 for f in /etc/apt/sources.list /etc/apt/sources.list.d/debian.sources; do [ ! -s $f ] || sources=$f; done
 # The machine's own package sources, with the suite that is asked for.
 sed "s/$host/$suite/g" "$sources" >"$base.${sources##*.}"
+# The security archive still lists Debian 11, but no longer has all its files.
+if [ "$suite" = bullseye ]; then
+    [ "${sources##*.}" = list ] && separator='\n' || separator=
+    awk -v RS="$separator" -v ORS='\n\n' '!/-security/' "$base.${sources##*.}" >"$base.filtered"
+    mv "$base.filtered" "$base.${sources##*.}"
+fi
 mmdebstrap --quiet --variant=minbase --include=systemd,systemd-sysv,dbus,procps,iproute2,logrotate "$suite" "$base.new" "$base.${sources##*.}"
 printf '#!/bin/sh\nexit 101\n' >"$base.new/usr/sbin/policy-rc.d"
 chmod 755 "$base.new/usr/sbin/policy-rc.d"
