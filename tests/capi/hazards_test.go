@@ -164,7 +164,7 @@ var hazards = []hazard{
 	{mode: "interrupted cancel", plain: "", build: called}, // as the one before
 	{mode: "interrupted jump", plain: "", build: called},
 	{mode: "hazards small-stack", plain: passes, build: linked}, // that is a hazard of C: 1 MiB on the stack in 3.1
-	{mode: "hazards threads", plain: "", build: linked}, // there the number depends on the CPUs
+	{mode: "hazards threads", plain: "", build: linked},         // there the number depends on the CPUs
 	{mode: "hazards crowd", plain: `hangs`, build: linked},
 	{mode: "hazards jump", plain: `cpg_dispatch.*: 10`, build: called},
 	{mode: "hazards thread-exit", plain: `cpg_dispatch.*: 10`, build: called},
