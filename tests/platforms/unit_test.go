@@ -18,8 +18,8 @@ var byteOrderPackages = []string{
 	"libcorosync-go/qbipc", "libcorosync-go/ring", "libcorosync-go/shm",
 }
 
-// notInGuest matches the tests that need the go command, and one with hundreds of threads, which takes minutes there.
-const notInGuest = "^TestSchema|^TestWaiters$/#02"
+// notInGuest matches what needs the go command, and one test with hundreds of threads, which takes minutes there.
+const notInGuest = "^Example|^TestSchema|^TestWaiters$/#02"
 
 // The unit tests run on a real big-endian kernel. QEMU's user mode translates socket options and netlink incompletely.
 func TestUnitTestsOnBigEndian(t *testing.T) {
