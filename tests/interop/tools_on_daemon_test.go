@@ -95,7 +95,7 @@ var volatile = []struct {
 	{regexp.MustCompile(`(Ring ID: *\d+)\.[0-9a-f]+`), "$1.SEQ"},
 	// Process ids in names of connections and in lists of processes.
 	{regexp.MustCompile(`(stats\.(?:ipcs|cpg)\.[a-z0-9_]*)\.?\d+\.0x[0-9a-f]+`), "$1.PID.CONN"},
-	{regexp.MustCompile(`(?m)^(history:|\s+)\d+(:\d+$|\s+\d+ \()`), "${1}PID$2"},
+	{regexp.MustCompile(`(?m)^(history:|\s+?) *\d+(:\d+$|\s+\d+ \()`), "${1}PID$2"},
 	{regexp.MustCompile(`(?m)(recorder\S*|\.procname \(str\) = ).*$`), "$1"},
 	// Counters, times and identifiers of this run.
 	{regexp.MustCompile(`(?m)^(stats\.\S+ \([a-z0-9]+\) = ).*$`), "${1}VALUE"},
