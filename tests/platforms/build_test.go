@@ -140,7 +140,7 @@ func TestRefuses32Bits(t *testing.T) {
 	need(t, "make")
 	for _, argv := range [][]string{
 		{"make", "-s", "-C", top, "BUILDDIR=" + t.TempDir(), "GOARCH=arm"},
-		{"env", "GOARCH=386", "go", "build", top + "/libcorosync-go/qbipc"},
+		{"nice", "-n19", "env", "GOARCH=386", "go", "build", top + "/libcorosync-go/qbipc"},
 	} {
 		if out, err := try(argv...); err == nil || !strings.Contains(out, "needs a 64-bit architecture") {
 			t.Errorf("%v: %v\n%s", argv, err, out)

@@ -58,7 +58,7 @@ func boot(t *testing.T, id int, img image, wire int, kernelArguments string) *gu
 		network, rng = "virtio-net-ccw", "virtio-rng-ccw"
 	}
 	argv := slices.Concat(emulators[img.arch], []string{
-		"-accel", "tcg", "-m", "1G", "-nodefaults", "-display", "none", "-no-reboot", "-serial", "stdio", "-device", rng,
+		"-accel", "tcg", "-m", "2G", "-nodefaults", "-display", "none", "-no-reboot", "-serial", "stdio", "-device", rng,
 		"-netdev", "socket,id=wire,fd=3", "-device", fmt.Sprintf("%s,netdev=wire,mac=52:54:00:00:00:%02x", network, id),
 		"-kernel", img.kernel, "-initrd", img.initrd,
 		"-append", "loglevel=2 panic=-1 mitigations=off nosoftlockup console=" + consoles[img.arch] + " " + kernelArguments,

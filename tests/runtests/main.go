@@ -24,10 +24,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // alone are packages that want the machine for themselves, or nearly: two of them at a time. Their clusters mostly wait.
-var alone = []string{"/daemon/cmd/corosync-vqsim", "/tests/netns", "/tests/replication", "/tests/capi", "/tests/interop", "/tests/sim", "/tests/bench", "/tests/packages", "/tests/corosync-lab", "/tests/contracts", "/tests/docs"}
+var alone = []string{"/daemon/cmd/corosync-vqsim", "/tests/netns", "/tests/replication", "/tests/capi", "/tests/interop", "/tests/sim", "/tests/bench", "/tests/packages", "/tests/corosync-lab", "/tests/contracts", "/tests/docs", builds}
+
+// builds is a package that mostly compiles, at the lowest priority. It runs beside the clusters, in the time that they wait.
+const builds = "/tests/platforms"
 
 // event is a line of go test -json.
 type event struct {
@@ -37,6 +41,7 @@ type event struct {
 }
 
 type result struct {
+	mu      sync.Mutex
 	lines   []string // the go command's line per package
 	skipped map[string][]string
 	order   []string // reasons in order of appearance
@@ -70,9 +75,11 @@ func main() {
 		fmt.Fprintln(os.Stderr, "go list:", err)
 		os.Exit(2)
 	}
-	var many, single []string
+	var many, single, beside []string
 	for _, p := range strings.Fields(string(out)) {
-		if !*short && slices.ContainsFunc(alone, func(s string) bool { return strings.HasSuffix(p, s) }) {
+		if !*serial && strings.HasSuffix(p, builds) {
+			beside = append(beside, p)
+		} else if !*short && slices.ContainsFunc(alone, func(s string) bool { return strings.HasSuffix(p, s) }) {
 			single = append(single, p)
 		} else {
 			many = append(many, p)
@@ -94,6 +101,11 @@ func main() {
 	if len(many) > 0 {
 		code = max(code, r.run(append(slices.Clone(args), many...)))
 	}
+	var background sync.WaitGroup
+	besideCode := 0
+	if len(beside) > 0 {
+		background.Go(func() { besideCode = r.run(append(append(slices.Clone(args), "-count", "1"), beside...)) })
+	}
 	if len(single) > 0 {
 		jobs := "2"
 		if *serial {
@@ -101,8 +113,9 @@ func main() {
 		}
 		code = max(code, r.run(append(append(slices.Clone(args), "-p", jobs, "-count", "1", "-parallel", "8"), single...)))
 	}
+	background.Wait()
 	r.print()
-	os.Exit(code)
+	os.Exit(max(code, besideCode))
 }
 
 // run executes one go test and collects its events.
@@ -143,7 +156,9 @@ func (r *result) read(in io.Reader) {
 			if json.Unmarshal([]byte(line), &e) != nil {
 				fmt.Print(line) // not an event: the go command itself speaks
 			} else {
+				r.mu.Lock()
 				r.event(e, outputs)
+				r.mu.Unlock()
 			}
 		}
 		if err != nil {
