@@ -150,9 +150,6 @@ func checkPidfd() error {
 }
 
 func (p *process) start(name string, door int, stateDir string) error {
-	if err := checkPidfd(); err != nil {
-		return err
-	}
 	notice, address, err := hear()
 	if err != nil {
 		return err

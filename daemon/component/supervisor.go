@@ -188,6 +188,9 @@ func (s *Supervisor) load(name, program string) error {
 		return fmt.Errorf("the limit of %d loaded services is reached", maxComponents)
 	}
 	program, err := find(s.cfg.Directory, name, program)
+	if err == nil {
+		err = checkPidfd()
+	}
 	if err != nil {
 		return err
 	}
