@@ -25,7 +25,7 @@ void __real_free(void *);
 
 static struct thread {
 	pthread_t id;
-	sem_t assigned;
+	sem_t running, assigned;
 	void *(*run)(void *);
 	void *argument;
 	char *stack_top;
@@ -49,6 +49,7 @@ static void *run_thread(void *argument)
 
 	t->stack_top = __builtin_frame_address(0);
 	__atomic_store_n(&t->id, pthread_self(), __ATOMIC_RELAXED);
+	sem_post(&t->running);
 	while (sem_wait(&t->assigned) != 0)
 		;
 	keep_signals_blocked();
@@ -61,6 +62,7 @@ static int start_thread(struct thread *t)
 	pthread_t id;
 	int error;
 
+	sem_init(&t->running, 0, 0);
 	sem_init(&t->assigned, 0, 0);
 	pthread_attr_init(&attr);
 	pthread_attr_setdetachstate(&attr, PTHREAD_CREATE_DETACHED);
@@ -68,6 +70,14 @@ static int start_thread(struct thread *t)
 	error = __real_pthread_create(&id, &attr, run_thread, t);
 	pthread_attr_destroy(&attr);
 	return error;
+}
+
+/* A thread that is still starting may hold a lock of the allocator, which a child that is forked then never gets. */
+static void await_threads(void)
+{
+	for (struct thread *t = threads; t < threads + THREADS; t++)
+		while (sem_wait(&t->running) != 0)
+			;
 }
 
 /* The first call comes from the library's constructor, for the runtime's main thread. That waits for csgo_start. */
@@ -115,6 +125,7 @@ int csgo_start(void)
 	sem_post(&threads[0].assigned);
 	csgo_attach();
 	csgo_abi();
+	await_threads();
 	if (error == 0)
 		setrlimit(RLIMIT_NOFILE, &files);
 	return 0;
