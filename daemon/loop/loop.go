@@ -90,7 +90,9 @@ func (l *Loop) Run() error {
 		}
 		// Yielding between turns is cheaper than being preempted in one, after which the runtime's
 		// monitor thread polls every 20 us for a while.
-		if l.now.Sub(yielded) >= yieldInterval {
+		if l.poll.parked {
+			yielded = l.now
+		} else if l.now.Sub(yielded) >= yieldInterval {
 			yielded = l.now
 			runtime.Gosched()
 		}

@@ -209,10 +209,8 @@ func TestSleepEndsAtDeadline(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLoop(t)
 			if name == "timerfd" {
-				if err := l.poll.openTimer(); err != nil {
-					t.Fatal(err)
-				}
-			} else if l.poll.timerFD >= 0 {
+				l.poll.hasPwait2 = false
+			} else if !l.poll.hasPwait2 {
 				t.Skip("the kernel has no epoll_pwait2")
 			}
 			fired := false

@@ -11,12 +11,23 @@ import (
 // maxEvents is the number of descriptors that one turn serves. The next turn serves the rest.
 const maxEvents = 256
 
+// The loop is busy after busyTurns waits in a row that ended within shortWait. It then blocks in the system call, which has
+// the lower latency, and otherwise at the gate.
+const (
+	busyTurns = 16
+	shortWait = 5 * time.Millisecond
+)
+
 // poller is the wait of the loop. Timeouts have nanosecond resolution: epoll_pwait2 where the kernel has it, else a
 // timerfd in the set.
 type poller struct {
-	fd      int
-	events  []unix.EpollEvent
-	timerFD int // -1 while epoll_pwait2 works
+	fd        int
+	events    []unix.EpollEvent
+	timerFD   int
+	hasPwait2 bool
+	gate      *gate // nil if it does not work here
+	quick     int   // waits in a row that ended within shortWait
+	parked    bool  // the last wait was at the gate, which has yielded the processor
 }
 
 func (p *poller) open() error {
@@ -27,8 +38,12 @@ func (p *poller) open() error {
 	p.fd, p.timerFD = fd, -1
 	p.events = make([]unix.EpollEvent, maxEvents)
 	// Try the call once, without waiting: old kernels and some sandboxes do not have it.
-	if _, err := p.pwait2(0); err == unix.ENOSYS || err == unix.EPERM {
-		return p.openTimer()
+	_, err = p.pwait2(0)
+	p.hasPwait2 = err != unix.ENOSYS && err != unix.EPERM
+	p.gate, _ = openGate(fd) // without it, an idle loop only costs more
+	if err := p.openTimer(); err != nil {
+		p.close()
+		return err
 	}
 	return nil
 }
@@ -50,6 +65,7 @@ func (p *poller) openTimer() error {
 }
 
 func (p *poller) close() {
+	p.closeGate()
 	if p.timerFD >= 0 {
 		unix.Close(p.timerFD)
 		p.timerFD = -1
@@ -60,19 +76,55 @@ func (p *poller) close() {
 	}
 }
 
+func (p *poller) closeGate() {
+	if p.gate != nil {
+		p.gate.close()
+		p.gate = nil
+	}
+}
+
 // wait waits up to d (negative: for ever) and returns the number of events in p.events.
 func (p *poller) wait(d time.Duration) (int, error) {
+	p.parked = false
+	if p.gate == nil || d >= 0 && d <= shortWait {
+		return p.block(d)
+	}
+	if p.quick >= busyTurns {
+		n, err := p.block(shortWait)
+		if n == 0 {
+			p.quick = 0
+		}
+		return n, err
+	}
+	begin := time.Now()
+	p.parked = true
+	if p.setTimer(max(d, 0)) != nil || p.gate.wait() != nil {
+		p.closeGate()
+	}
+	if p.quick++; time.Since(begin) > shortWait {
+		p.quick = 0
+	}
+	return p.block(0)
+}
+
+// setTimer replaces the previous setting; 0 stops the timer. One that is out of date costs one empty turn.
+func (p *poller) setTimer(d time.Duration) error {
+	return unix.TimerfdSettime(p.timerFD, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}, nil)
+}
+
+// block is wait in a system call.
+func (p *poller) block(d time.Duration) (int, error) {
 	var n int
 	var err error
 	switch {
-	case p.timerFD < 0:
+	case d == 0:
+		n, err = pollNow(p.fd, p.events)
+	case p.hasPwait2:
 		n, err = p.pwait2(d)
-	case d <= 0:
-		n, err = unix.EpollWait(p.fd, p.events, int(max(d, -1)))
+	case d < 0:
+		n, err = unix.EpollWait(p.fd, p.events, -1)
 	default:
-		// This replaces the previous setting. One that has just expired costs one empty turn.
-		its := unix.ItimerSpec{Value: unix.NsecToTimespec(int64(d))}
-		if err = unix.TimerfdSettime(p.timerFD, 0, &its, nil); err == nil {
+		if err = p.setTimer(d); err == nil {
 			n, err = unix.EpollWait(p.fd, p.events, -1)
 		}
 	}

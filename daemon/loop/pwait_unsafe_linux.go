@@ -13,6 +13,16 @@ const sysEpollPwait2 = 441
 // timespec64 is the kernel's struct timespec with 64-bit seconds, which this call takes on every architecture.
 type timespec64 struct{ sec, nsec int64 }
 
+// pollNow returns the events that an epoll set has ready. It cannot block, and as a raw call it does not wake the runtime's
+// monitor thread.
+func pollNow(fd int, events []unix.EpollEvent) (int, error) {
+	n, _, errno := unix.RawSyscall6(unix.SYS_EPOLL_PWAIT, uintptr(fd), uintptr(unsafe.Pointer(&events[0])), uintptr(len(events)), 0, 0, 0)
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(n), nil
+}
+
 // pwait2 waits up to d, or without a limit if d is negative. The call blocks, so it must not be a raw one: the
 // runtime would count the loop as running, and neither poll the network nor run timers in its place.
 func (p *poller) pwait2(d time.Duration) (int, error) {
