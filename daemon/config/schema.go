@@ -158,8 +158,8 @@ var Schema = []Key{
 		changes. Leave it unset so that it follows token.`},
 	{Name: "totem.merge", Type: u32, Default: "200", Unit: "ms", Runtime: true, Range: "30..", Help: `
 		Minimum interval at which the representative of an idle ring announces the ring to other partitions. A lower
-		value merges partitions sooner after an outage and adds idle traffic. It also paces connectivity probes, and so
-		limits silence_timeout. It rarely needs changing.`},
+		value merges partitions sooner after an outage and adds idle traffic. It also paces the heartbeats of the
+		connectivity matrix. It rarely needs changing.`},
 	{Name: "totem.silence_timeout", Type: u32, Default: "0", Unit: "ms", Runtime: true, Range: "1000..", Zero: true, Help: `
 		Time without any traffic from a member after which it is declared failed, even if token and consensus have not
 		expired; 0 disables this. It shortens failover after a power failure, but also removes a virtual machine that is
@@ -215,6 +215,14 @@ var Schema = []Key{
 		With auto, bursts are sent with UDP segmentation offload, which saves CPU time, unless such sends are lost. Set
 		off if the log repeats "Disabling UDP segmentation offload"; see SEGMENTATION OFFLOAD AND PACING. It affects
 		only what this node sends, and may differ between nodes. Upstream ignores the key.`},
+	{Name: "totem.knet_relay", Type: str, Default: "auto",
+		Values:  []string{"auto", "on", "off"},
+		Refusal: "Invalid knet_relay value. Should be auto, on or off", Help: `
+		Whether two nodes without a working link between them communicate through a third one, so that neither is
+		evicted. Only Corosync's own traffic is relayed. Set off if storage replication or an application uses the same
+		path and relies on fencing when it fails. With auto, relaying is on unless dlm_controld runs on a member, because
+		GFS2 and OCFS2 would block until the path is repaired. It needs corosync-go on all three nodes. Upstream ignores
+		the key.`},
 	{Name: "totem.knet_pmtud_interval", Type: u32, Default: "30", Unit: "s", Runtime: true, Help: `
 		Interval between path MTU discoveries on each knet link. A new value applies after the next discovery. Lower it
 		if routes with different MTUs change often; each discovery costs a few large probe packets.`},
@@ -283,8 +291,8 @@ var Schema = []Key{
 		with the lowest number does. Raise it for the fastest or least loaded network. Other transports reject any value
 		but 1.`},
 	{Name: "totem.interface.N.knet_ping_interval", Type: u32, Default: "token / (knet_pong_count * 2)", Unit: "ms", Help: `
-		Interval between heartbeats (pings) on the link. A lower value brings a recovered link back sooner and adds
-		traffic. Set it together with knet_ping_timeout, and well below it. Upstream nodes send at most one ping every
+		Interval between heartbeats (pings) on the link. A link that is down or loses messages is pinged at least twice
+		a second in any case. Set it together with knet_ping_timeout, and well below it. Upstream nodes send at most one ping every
 		200 ms.`},
 	{Name: "totem.interface.N.knet_ping_timeout", Type: u32, Default: "token / knet_pong_count", Unit: "ms", Help: `
 		Time without a ping response after which the link is marked down. A lower value fails over sooner, and can make

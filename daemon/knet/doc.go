@@ -10,7 +10,9 @@
 // Better than libknet:
 //   - A link is down at once when the interface is gone, the peer's port is closed or there is no route.
 //   - A link that seems to lose messages is left at once, and taken again when it answers a ping. So clients
-//     wait for a quarter of the token timeout at most, and not for the timeout of the pings.
+//     wait for a retransmission, and not for the timeout of the pings.
+//   - A link that works again is up within half a second, whatever the ping interval.
+//   - A host without a working link is reached through a third node; see [Handle.SetRelay].
 //   - The search for the path MTU never stops a link that answers pings.
 //   - A path that begins to drop large packets is noticed within a second or two.
 //   - Bad packets are counted and told once a minute.

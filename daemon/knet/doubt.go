@@ -16,6 +16,8 @@ import (
 const (
 	// soon is how long a link has to work for the next loss to be the first one again.
 	soon = 10 * time.Second
+	// provedFor is how long an answer outweighs a sign of loss, at most.
+	provedFor = 150 * time.Millisecond
 	// firstSpare and longestSpare bound the time that a link is spared after an answer.
 	firstSpare, longestSpare = time.Second, 30 * time.Second
 )
@@ -83,7 +85,7 @@ func (h *Handle) heard(l *link) {
 // suspect doubts a link, unless it has just been proved: what is missed may have been sent before.
 func (h *Handle) suspect(l *link, now clock.Instant) {
 	since := now.Sub(l.proved)
-	if l.doubt != 0 || since < l.local.set.Timers.Interval/8 {
+	if l.doubt != 0 || since < min(l.local.set.Timers.Interval/8, provedFor) {
 		return
 	}
 	if l.proved != 0 && since < l.spare+soon {
@@ -98,12 +100,15 @@ func (h *Handle) suspect(l *link, now clock.Instant) {
 	}
 	h.ping(l, now, true)
 	l.live.Pinged(now)
+	l.live.Hurry(true)
+	h.wake(l)
 }
 
 // answered follows the answer to a ping that was sent at a time.
 func (h *Handle) answered(l *link, sent clock.Instant) {
 	if l.doubt != 0 && sent >= l.doubt {
 		l.doubt, l.proved = 0, h.in.now
+		l.live.Hurry(false)
 		h.routes.stale = true
 	}
 	if l.spared && l.doubt == 0 && h.in.now.Sub(l.proved) >= l.spare {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/knet/internal/relay"
 	"github.com/corosync-go/corosync/daemon/knet/reassembly"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/net"
@@ -48,6 +49,7 @@ type Handle struct {
 
 	compression compression
 	routes      routes
+	relay       relaying
 	out         output
 	will        will
 	in          input
@@ -71,6 +73,9 @@ type host struct {
 	heard  *link            `handover:"-"`      // of the last message
 	closed clock.Instant    `handover:"closed"` // when its port was found closed; 0: never
 	best   int              `handover:"best"`   // number of its first link in use and one, as it was told last; 0: none
+
+	route  relay.Route `handover:"route,optional"`
+	relays bool        `handover:"relays,optional"` // it accepts and forwards relayed messages
 
 	evidence Evidence `handover:"-"`
 }
@@ -237,13 +242,16 @@ func (h *Handle) tick() {
 		}
 	}
 	h.flush()
-	h.alarmAt = next
-	h.alarm.Set(next)
+	h.alarmAt = min(next, h.checkRoutes(now))
+	h.alarm.Set(h.alarmAt)
+	h.sendPending()
 }
 
 // wake makes the next tick come not later than the link needs it.
-func (h *Handle) wake(l *link) {
-	if at := l.next(); at < h.alarmAt {
+func (h *Handle) wake(l *link) { h.wakeAt(l.next()) }
+
+func (h *Handle) wakeAt(at clock.Instant) {
+	if at < h.alarmAt && !h.closed {
 		h.alarmAt = at
 		h.alarm.Set(at)
 	}

@@ -53,6 +53,7 @@ func (n *host) hand(s *handover.State) {
 			continue
 		}
 		l.configure()
+		l.live.Hurry(l.doubt != 0)
 		if i == heard {
 			n.heard = l
 		}

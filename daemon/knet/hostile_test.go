@@ -126,9 +126,9 @@ func FuzzHostile(f *testing.F) {
 	}
 	f.Add(script(data(1, 1, 3, "aa"), data(1, 3, 3, "b"), ping(0), data(2, 0, 1, "x"), data(1, 2, 3, "cc")))
 	f.Add(script(with(data(1, 0, 1, deflated(70000)), 8, 1), with(ping(0), 1, byte(packet.Pong)), with(ping(0), 1, byte(packet.Reply))))
+	f.Add(script(with(with(data(1, 0, 1, "x"), 13, packet.RelayData), 10, 3), with(with(data(2, 0, 1, "\x01"), 13, packet.RelayProbe|packet.Forwarded), 10, 3)))
 	f.Fuzz(func(t *testing.T, in []byte) {
-		w := newWorld(t, 3, 1, nil)
-		w.RunFor(3 * time.Second)
+		w := relayWorld(t, 3, nil)
 		n := w.nodes[0]
 		for len(in) > 2 {
 			size := min(int(binary.BigEndian.Uint16(in)), len(in)-2)

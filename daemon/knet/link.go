@@ -73,6 +73,9 @@ func (h *Handle) applyLink(n *host, id uint8) {
 	}
 }
 
+// watchRate is how many hosts a node checks the path MTU of per second, at most.
+const watchRate = 16
+
 // configure takes the parameters from the settings and from the interface.
 func (l *link) configure() {
 	h := l.local.handle
@@ -82,7 +85,7 @@ func (l *link) configure() {
 	}
 	l.mtu.Set(pathmtu.Settings{
 		IPv6: l.addr.Addr().Is6(), Interface: l.local.state.MTU, Fixed: h.set.MTU, Interval: h.set.MTUInterval,
-		Envelope: h.crypt.envelope(),
+		Envelope: h.crypt.envelope(), Watch: time.Duration(len(h.set.Hosts)) * time.Second / watchRate,
 	})
 	h.routes.stale = true
 }
@@ -142,14 +145,14 @@ func (h *Handle) check(l *link, now clock.Instant) {
 // A peer takes the number 0 for a new beginning, and forgets which numbers it has seen of the daemon that was here before. So it
 // is told 0 until the first message goes to it, however many the others have had by then.
 func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
-	p := packet.PingHeader{Link: l.local.id, Time: int64(now), Seq: h.out.seq, Timed: timed, Expands: true}
+	p := packet.PingHeader{Link: l.local.id, Time: int64(now), Seq: h.out.seq, Timed: timed, Expands: true, Relays: h.relay.enabled}
 	if timed && !l.host.told {
 		p.Seq = 0
 	}
 	p.Put(h.control(l.host, packet.PingLen), uint16(h.set.Node))
 	l.stats.TxPingBytes += h.sendControl(l)
 	l.stats.TxPingPackets++
-	if timed && l.live.Up() {
+	if timed && l.live.Up() && !l.live.Hurried() {
 		l.pings.sent()
 	}
 }
@@ -188,6 +191,7 @@ func (h *Handle) changed(n *host) {
 		h.log.Warningf("host: host: %d has no active links", n.ID)
 		n.rx.Clear(0)
 		n.zstd = false // another daemon may come in its place
+		h.lostNeighbour(n)
 	case h.set.Policy == Passive:
 		h.log.Infof("host: host: %d (passive) best link: %d (pri: %d)", n.ID, use[0].local.id, use[0].local.set.Priority)
 	default:

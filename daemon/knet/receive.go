@@ -96,13 +96,12 @@ func (h *Handle) process(lo *local, frames [][]byte, from []netip.AddrPort) {
 		}
 	}
 	h.flush()
-	messages := in.messages[first:]
-	if len(messages) == 0 {
-		return
-	}
-	borrowed := in.borrowed
+	h.sendPending()
+	messages, borrowed := in.messages[first:], in.borrowed
 	in.borrowed = nil
-	h.handler.Receive(messages)
+	if len(messages) > 0 {
+		h.handler.Receive(messages)
+	}
 	for i, b := range borrowed {
 		h.pool.Put(b)
 		borrowed[i] = nil
@@ -151,11 +150,14 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		l.stats.RxPingBytes += size
 		n.rx.Ping(ping.Seq, ping.Timed)
 		n.learn(ping.Expands)
+		n.relays = ping.Relays
 		packet.PutPong(h.control(n, packet.PingLen), p, uint16(h.set.Node))
 		l.stats.TxPongPackets++
 		l.stats.TxPongBytes += h.sendControl(l)
 		if l.live.Seen(h.in.now) {
 			h.ping(l, h.in.now, true)
+		} else if h.set.Node > n.ID {
+			l.live.Follow() // the two pings may have crossed
 		}
 	case packet.Pong:
 		pong, err := packet.ParsePing(p)
@@ -210,7 +212,7 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 			// The peer is faster: for it the link is up. One answer shows that it can hear this node.
 			l.live.Force()
 			h.up(l)
-		case n.closed != 0 && h.in.now.Sub(n.closed) < lastWords:
+		case n.via() != 0, n.closed != 0 && h.in.now.Sub(n.closed) < lastWords:
 		default:
 			return errUnreachable
 		}
@@ -246,15 +248,11 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 		}
 		message, borrowed = whole, true
 	}
-	if h.in.discard {
-		if borrowed {
-			h.pool.Put(message)
-		}
-		return nil
-	}
-	h.in.messages = append(h.in.messages, message)
 	if borrowed {
 		h.in.borrowed = append(h.in.borrowed, message)
+	}
+	if (!head.Relayed() || h.receiveRelayed(n, &head, message)) && !h.in.discard {
+		h.in.messages = append(h.in.messages, message)
 	}
 	return nil
 }

@@ -17,6 +17,10 @@ type Message struct {
 	Data []byte
 	// Again says that the same message has been sent before and seems to be lost. The links that carried it are doubted.
 	Again bool
+
+	// These are set on the hops of a relayed message; see [packet.DataHeader].
+	channel uint8
+	peer    NodeID
 }
 
 const (
@@ -61,7 +65,12 @@ func (h *Handle) update() {
 	clear(r.links)
 	r.links = r.links[:0]
 	r.size, r.zstd = packet.MaxMessage, true
+	h.relay.active = h.relay.active[:0]
 	for _, n := range h.hosts {
+		if n.via() != 0 {
+			h.relay.active = append(h.relay.active, n)
+			continue
+		}
 		r.links = h.set.Policy.choose(r.links, n, r.turn)
 	}
 	for _, l := range r.links {
@@ -100,6 +109,14 @@ func (h *Handle) Send(messages []Message) {
 		}
 	}
 	h.update()
+	if len(h.relay.active) > 0 {
+		h.sendRelayed(messages)
+	}
+	h.transmit(messages)
+}
+
+// transmit sends messages on the direct links.
+func (h *Handle) transmit(messages []Message) {
 	if h.crypt.phase == prepared && slices.ContainsFunc(h.routes.links, func(l *link) bool { return l.host.ahead }) {
 		h.sendTwice(messages)
 	} else {
@@ -147,9 +164,9 @@ func (h *Handle) send(messages []Message) {
 			case !r.reach(messages[i].To):
 				i++
 			case h.fits(messages[i].Data):
-				last = messages[i].To
-				h.encode(&messages[i])
-				i++
+				for last = messages[i].To; i < len(messages) && messages[i].To == last && h.fits(messages[i].Data); i++ {
+					h.encode(&messages[i])
+				}
 			}
 		}
 		h.seal()
@@ -202,7 +219,7 @@ func (h *Handle) encode(m *Message) {
 		h.own.TxDataBytes += uint64(len(data))
 	}
 	o.seq = o.next()
-	head := packet.DataHeader{Seq: o.seq, Broadcast: m.To == 0}
+	head := packet.DataHeader{Seq: o.seq, Broadcast: m.To == 0, Channel: m.channel, Peer: uint16(m.peer)}
 	head.Compress, data = h.compress(data)
 	n := (len(data) + size - 1) / size
 	head.Fragments = uint8(n)

@@ -35,8 +35,11 @@ func (h *Handle) Link(id NodeID, link int) LinkStatus {
 	return LinkStatus{LinkStats: l.counters(), Src: l.local.set.Bind, To: l.addr.Addr()}
 }
 
-// Reachable reports whether a link to the host works.
-func (h *Handle) Reachable(id NodeID) bool { n := h.byID[id]; return n != nil && n.reachable() }
+// Reachable reports whether a link to the host works, or a relay.
+func (h *Handle) Reachable(id NodeID) bool {
+	n := h.byID[id]
+	return n != nil && (n.reachable() || n.via() != 0)
+}
 
 // Sent counts what the sockets sent since the start.
 func (h *Handle) Sent() net.SendStats {

@@ -38,6 +38,8 @@ type Condition struct {
 	Rejected map[uint32]string
 	// Stuck is set while retransmissions of a message keep failing.
 	Stuck bool
+	// Relayed maps the nodes without a working direct link to their relays.
+	Relayed map[uint32]uint32
 }
 
 // diagnosis holds the parts that Env.Diagnosis enables. Both are nil until their files have been read.
@@ -115,13 +117,15 @@ func (n *Node) configureDiagnosis(c *config.Config) {
 
 // inspect runs the checks that do not wait for an event.
 func (n *Node) inspect() {
+	n.configureRelay()
+	relayed := n.publishRelays()
 	r := n.diagnosis.recorder
 	if r == nil {
 		return
 	}
 	r.Tick()
 	if report := n.env.Diagnosis.Inspect; report != nil {
-		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck()}
+		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck(), Relayed: relayed}
 		if network := n.inspector(); network != nil {
 			c.Interfaces = network.Interfaces()
 		}

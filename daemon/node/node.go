@@ -9,6 +9,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/engine/cpg"
 	"github.com/corosync-go/corosync/daemon/engine/mon"
 	"github.com/corosync-go/corosync/daemon/engine/provider"
 	"github.com/corosync-go/corosync/daemon/engine/votequorum"
@@ -134,6 +135,7 @@ type Node struct {
 	stats     *stats.Registry
 	logWork   logWork
 	provider  *provider.Engine // nil if it is built in, or none
+	groups    *cpg.Engine      // nil until it is loaded
 	diagnosis diagnosis
 
 	delivered uint64
@@ -316,6 +318,7 @@ func (n *Node) Start() error {
 	}
 	n.watch()
 	n.startDiagnosis()
+	n.configureRelay()
 	err := n.driver.Start()
 	n.env.Turns.Next(n.inspect)
 	return err

@@ -35,6 +35,12 @@ func compareMember(a, b member) int {
 // lookup returns a group by name, or nil.
 func (e *Engine) lookup(name []byte) *group { return e.groups[string(name)] }
 
+// HasMembers reports whether a process anywhere in the ring has joined a group.
+func (e *Engine) HasMembers(name string) bool {
+	g := e.groups[name]
+	return g != nil && len(g.members) > 0
+}
+
 // get returns a group by name, making it if need be. The caller adds a member or client, or calls release.
 func (e *Engine) get(name string) *group {
 	g := e.groups[name]

@@ -63,7 +63,8 @@ func (h *hostState) examine(system *config.System) {
 func (m *Monitor) publish() {
 	cfg := m.last.Config
 	list := slices.Concat(examineWatchdog(cfg, m.host.watchdog, m.host.watchdogFile), examineCluster(cfg, m.DB), examinePriority(cfg),
-		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stuck), m.host.findings)
+		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stuck),
+		examineRelays(cfg, m.last.Relayed), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {

@@ -51,14 +51,34 @@ func examineRejected(cfg *config.Config, rejected map[uint32]string) []finding {
 	}
 	ids := slices.Sorted(maps.Keys(rejected))
 	var names []string
-	for _, n := range cfg.Nodes {
-		if slices.Contains(ids, n.NodeID) {
-			names = append(names, cmp.Or(strings.ReplaceAll(n.Name, "|", "?"), fmt.Sprint("node ", n.NodeID)))
-		}
+	for _, id := range ids {
+		names = append(names, nodeName(cfg, id))
 	}
 	return []finding{{"config-mismatch", fmt.Sprintf("packets from %s are rejected: %s", strings.Join(names, ", "), rejected[ids[0]]),
 		"The network works, but these nodes cannot form a ring together.",
 		"Compare sha256sum /etc/corosync/authkey and corosync.conf on both sides. Copy the right files, then restart corosync on the node that differed."}}
+}
+
+func nodeName(cfg *config.Config, id uint32) string {
+	name := ""
+	if i := slices.IndexFunc(cfg.Nodes, func(n config.Node) bool { return n.NodeID == id }); i >= 0 {
+		name = strings.ReplaceAll(cfg.Nodes[i].Name, "|", "?")
+	}
+	return cmp.Or(name, fmt.Sprint("node ", id))
+}
+
+// examineRelays reports the nodes that are reached only through another one.
+func examineRelays(cfg *config.Config, relayed map[uint32]uint32) []finding {
+	if len(relayed) == 0 {
+		return nil
+	}
+	var paths []string
+	for _, id := range slices.Sorted(maps.Keys(relayed)) {
+		paths = append(paths, nodeName(cfg, id)+" through "+nodeName(cfg, relayed[id]))
+	}
+	return []finding{{"relayed", "no direct link works; relaying to " + strings.Join(paths, ", "),
+		"The membership is intact, but only Corosync's traffic is relayed. Other traffic between these nodes, such as storage replication, may be cut.",
+		"Check the switches and firewalls between these nodes."}}
 }
 
 func examineDelivery(stuck bool) []finding {

@@ -29,7 +29,16 @@ type Link struct {
 	pinged  clock.Instant `handover:"pinged"`  // 0: never, or a ping is wanted now
 	ponged  clock.Instant `handover:"ponged"`  // 0: no answer since it was down
 	follows bool          `handover:"follows"` // the last ping went out with an answer
+	hurried bool          `handover:"-"`
 }
+
+// Upper limits of the ping interval of a link whose state is about to change. The configured interval grows with the token
+// timeout, but recovery should take as long as the network does.
+const (
+	retryInterval  = 100 * time.Millisecond // it has begun to answer, or seems to lose messages
+	downInterval   = 250 * time.Millisecond
+	absentInterval = 500 * time.Millisecond // it has never been up
+)
 
 // SetTimers changes the parameters. The state stays.
 func (l *Link) SetTimers(t Timers) { l.timers = t }
@@ -40,12 +49,26 @@ func (l *Link) Up() bool { return l.up }
 // Answered reports whether the peer has answered since the link was down.
 func (l *Link) Answered() bool { return l.answers > 0 || l.up }
 
-// interval is shorter while a new link waits for its first answers, so that a cluster that starts need not wait. It is longer
-// for a link whose last ping went out with the answer to the peer's: the next one will, too.
+// Hurry says whether a link that is up is pinged at the Retry interval.
+func (l *Link) Hurry(on bool) { l.hurried = on }
+
+// Hurried returns what Hurry has set.
+func (l *Link) Hurried() bool { return l.hurried }
+
+// Retry returns how long a ping is awaited before it is repeated, when an answer is urgent.
+func (l *Link) Retry() time.Duration {
+	return min(max(retryInterval, 2*l.Latency.Average()), l.timers.Interval/3)
+}
+
+// interval is longer for a link whose last ping went out with the answer to the peer's: the next one will, too.
 func (l *Link) interval() time.Duration {
 	switch {
-	case !l.once && l.answers > 0:
-		return l.timers.Interval / 4
+	case l.up && l.hurried || !l.up && l.answers > 0:
+		return l.Retry()
+	case !l.up && l.once:
+		return min(l.timers.Interval, downInterval)
+	case !l.up:
+		return min(l.timers.Interval, absentInterval)
 	case l.follows:
 		return l.timers.Interval + l.timers.Interval/4
 	}
@@ -69,12 +92,15 @@ func (l *Link) Pinged(now clock.Instant) { l.pinged, l.follows = now, false }
 // have started just now.
 func (l *Link) Seen(now clock.Instant) bool {
 	since := now.Sub(l.pinged)
-	if since < l.timers.Interval/2 && (l.up || l.answers > 0 || since < l.timers.Interval/4) {
+	if since < l.timers.Interval/2 && (l.up || l.answers > 0 || since < l.Retry()) {
 		return false
 	}
 	l.pinged, l.follows = now, true
 	return true
 }
+
+// Follow lets the peer's next ping come first, so that this end's goes out with the answer.
+func (l *Link) Follow() { l.follows = true }
 
 // Pong takes the answer to a ping of the time sent. It reports whether the link has come up by it.
 func (l *Link) Pong(now, sent clock.Instant) (up bool) {
@@ -113,9 +139,9 @@ func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
 	if silence < l.timeout() {
 		return false, 0
 	}
-	if now.Sub(l.pinged) > l.interval()*3/2 {
+	if now.Sub(l.pinged) > max(l.interval(), l.timers.Interval)*3/2 {
 		// This process has slept, and has not asked. The peer gets the time of one ping more.
-		l.ponged = now.Add(l.interval() - l.timeout())
+		l.ponged = now.Add(max(l.interval(), l.timers.Interval) - l.timeout())
 		return false, 0
 	}
 	return l.Down(), silence
@@ -124,7 +150,7 @@ func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
 // Down ends the link for a reason that is known. It reports whether it was up.
 func (l *Link) Down() (was bool) {
 	was = l.up
-	l.up, l.answers, l.ponged = false, 0, 0
+	l.up, l.answers, l.ponged, l.hurried = false, 0, 0, false
 	return was
 }
 

@@ -62,7 +62,7 @@ func TestUpAndDown(t *testing.T) {
 	p := newPeer()
 	p.rtt = 0
 	p.run(10 * time.Second)
-	if p.Up() || p.pings < 13 || p.pings > 16 {
+	if p.Up() || p.pings < 20 || p.pings > 21 {
 		t.Fatalf("up %t after %d pings without an answer", p.Up(), p.pings)
 	}
 	p.rtt = time.Millisecond
@@ -83,15 +83,27 @@ func TestUpAndDown(t *testing.T) {
 	if p.Up() {
 		t.Error("up after the timeout")
 	}
-	// It takes three answers again, at the full interval.
+	// It takes three answers again.
 	p.rtt = time.Millisecond
-	p.run(1400 * time.Millisecond)
-	if p.Up() {
-		t.Error("up after two answers")
+	before := p.pings
+	for !p.Up() {
+		p.run(time.Millisecond)
 	}
-	p.run(time.Second)
-	if len(p.changes) != 3 || !p.Up() {
-		t.Errorf("changes %v", p.changes)
+	if n := p.pings - before; n != 3 || len(p.changes) != 3 {
+		t.Errorf("up after %d answers; changes %v", n, p.changes)
+	}
+}
+
+func TestRecoveryDoesNotDependOnTheInterval(t *testing.T) {
+	for _, interval := range []time.Duration{250 * time.Millisecond, 750 * time.Millisecond, 7500 * time.Millisecond} {
+		p := newPeer()
+		p.SetTimers(Timers{Interval: interval, Timeout: 2 * interval, PongCount: 2, Precision: 2048})
+		if p.run(time.Second); !p.Down() {
+			t.Fatalf("interval %v: not up a second after the start", interval)
+		}
+		if p.run(500 * time.Millisecond); !p.Up() {
+			t.Errorf("interval %v: not up again after half a second", interval)
+		}
 	}
 }
 
@@ -135,7 +147,7 @@ func FuzzLink(f *testing.F) {
 			case 0:
 				before := p.pings
 				p.run(v)
-				if n := p.pings - before; n > int(v/(150*time.Millisecond))+2 {
+				if n := p.pings - before; n > int(v/(retryInterval*7/8))+2 {
 					t.Fatalf("%d pings in %v", n, v)
 				}
 			case 1:

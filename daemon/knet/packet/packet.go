@@ -98,6 +98,8 @@ func putHeader(p []byte, t Type, node uint16) {
 //	11  u8   fragments of the message
 //	12  u8   number of this fragment from 1 on; 0 when there is one
 //	13  i8   channel
+//
+// On a relay channel, bytes 9 and 10 hold Peer instead.
 type DataHeader struct {
 	Seq uint16 `handover:"Seq"`
 	// Compress is the number of the compression, 0 for none.
@@ -108,7 +110,19 @@ type DataHeader struct {
 	Fragments uint8 `handover:"Fragments"`
 	Fragment  uint8 `handover:"Fragment"`
 	Channel   uint8 `handover:"Channel"`
+	// Peer is the far end of a relayed message: its destination, or its origin once it has been forwarded.
+	Peer uint16 `handover:"Peer,optional"`
 }
+
+// The channels of relayed messages, which corosync does not use otherwise. A relay adds Forwarded.
+const (
+	RelayData  = 28
+	RelayProbe = 30
+	Forwarded  = 1
+)
+
+// Relayed reports whether the message is on a relay channel.
+func (h *DataHeader) Relayed() bool { return h.Channel >= RelayData }
 
 // Put writes a Data header of node to p, which has room for DataLen bytes.
 func (h *DataHeader) Put(p []byte, node uint16) {
@@ -121,6 +135,9 @@ func (h *DataHeader) Put(p []byte, node uint16) {
 	}
 	if h.Fragments == 1 {
 		p[12] = 0
+	}
+	if h.Relayed() {
+		binary.BigEndian.PutUint16(p[9:], h.Peer)
 	}
 }
 
@@ -136,6 +153,9 @@ func ParseData(p []byte) (h DataHeader, payload []byte, err error) {
 		Fragments: p[11],
 		Fragment:  p[12],
 		Channel:   p[13],
+	}
+	if h.Relayed() {
+		h.Broadcast, h.Peer = false, binary.BigEndian.Uint16(p[9:])
 	}
 	if h.Fragments <= 1 {
 		// The number of the only fragment may be anything.
@@ -166,6 +186,9 @@ type PingHeader struct {
 	// Expands says that the sender of the Ping can undo all compressions, whatever it is configured for. libknet sends 0 in
 	// this place and does not look at it.
 	Expands bool
+	// Relays says that the sender accepts and forwards relayed messages. It is the last byte of the time, which is free
+	// when Expands is set.
+	Relays bool
 }
 
 // Put writes a whole Ping of node to p, which has room for PingLen bytes.
@@ -184,6 +207,9 @@ func (h *PingHeader) Put(p []byte, node uint16) {
 	}
 	if h.Expands {
 		p[5] = 1
+		if h.Relays {
+			p[22] = 1
+		}
 	}
 }
 
@@ -192,11 +218,15 @@ func (h *PingHeader) Put(p []byte, node uint16) {
 func ParsePing(p []byte) (PingHeader, error) {
 	const second = 1e9
 	sec, nsec := binary.LittleEndian.Uint64(p[7:]), binary.LittleEndian.Uint64(p[15:])
+	relays := p[5] == 1 && p[22] == 1
+	if relays {
+		nsec &^= 1 << 56
+	}
 	h := PingHeader{
 		Link:  p[6],
 		Time:  int64(sec*second + nsec),
 		Seq:   binary.BigEndian.Uint16(p[23:]),
-		Timed: p[25] == 1, Expands: p[5] == 1,
+		Timed: p[25] == 1, Expands: p[5] == 1, Relays: relays,
 	}
 	switch {
 	case h.Link >= MaxLinks:

@@ -28,6 +28,8 @@ type Settings struct {
 	// Interval is the time from one check to the next.
 	Interval time.Duration `handover:"Interval"`
 	Envelope Envelope      `handover:"Envelope"`
+	// Watch, if it is longer than a second, is how often the size in use is checked.
+	Watch time.Duration `handover:"Watch,optional"`
 }
 
 // Search is the path MTU of one link. All sizes in it are those of IP packets. The zero value has no settings; see Set.
@@ -167,7 +169,7 @@ func (s *Search) check() clock.Instant {
 	if !s.used || s.good <= s.safe() {
 		return clock.Never
 	}
-	return s.checked.Add(watch)
+	return s.checked.Add(max(watch, s.set.Watch))
 }
 
 // Narrow reports whether the last search has found less than the interface sends, and how much that is.

@@ -9,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/knet"
 	"github.com/corosync-go/corosync/daemon/knet/liveness"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/lcr/handover"
@@ -145,6 +146,14 @@ func (t *Transport) CryptoPhase(phase int) {
 	case 2:
 		t.handle.FinishCrypto()
 	}
+}
+
+// SetRelay says whether this node uses relays, and serves as one.
+func (t *Transport) SetRelay(enabled bool) { t.handle.SetRelay(enabled) }
+
+// Relay returns the node through which frames to another one pass, or 0 if they take a direct link.
+func (t *Transport) Relay(to totem.NodeID) totem.NodeID {
+	return totem.NodeID(t.handle.Relay(knet.NodeID(to)))
 }
 
 // CheckInterfaces looks at the interfaces now.

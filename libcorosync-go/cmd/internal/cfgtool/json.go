@@ -44,6 +44,7 @@ type jsonNodes struct {
 type jsonNode struct {
 	ID        uint32         `json:"id"`
 	Reachable bool           `json:"reachable"`
+	Relay     uint32         `json:"relay"`
 	Links     []jsonNodeLink `json:"links"`
 }
 
@@ -129,7 +130,7 @@ func (cl *cluster) nodesJSON(ctx context.Context) jsonNodes {
 			continue
 		}
 		s, _ := cl.cfg.NodeStatus(ctx, id) // a node that the daemon does not know cannot be reached
-		n := jsonNode{ID: id, Reachable: s.Reachable, Links: []jsonNodeLink{}}
+		n := jsonNode{ID: id, Reachable: s.Reachable, Relay: cl.relays[id], Links: []jsonNodeLink{}}
 		for i, l := range s.Links {
 			if !l.Enabled {
 				continue

@@ -23,6 +23,7 @@ func twoLinks() *tooltest.Daemon {
 	d.Keys["nodelist.node.3.nodeid"] = cmap.Of(uint32(8))
 	d.Keys["nodelist.node.4.nodeid"] = cmap.Of(uint32(9))
 	d.Keys["runtime.totem.unheard"] = cmap.Of("node 7 does not hear node 3")
+	d.Keys["runtime.totem.relay.3"] = cmap.Of(uint32(8))
 	single := ipcmsg.CfgNodeStatus{Reachable: true}
 	single.Links[0] = ipcmsg.CfgLinkStatus{Enabled: true, Connected: true, MTU: 1446, Src: "10.0.0.1", Dst: "10.0.0.8"}
 	d.Status[8] = single

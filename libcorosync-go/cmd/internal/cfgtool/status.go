@@ -19,7 +19,8 @@ type cluster struct {
 	transport string   // totem.transport
 	nodes     []uint32 // of the nodelist, ascending
 	links     [ipcmsg.CfgLinksMax]string
-	unheard   string // which nodes do not hear which others
+	unheard   string            // which nodes do not hear which others
+	relays    map[uint32]uint32 // of the nodes without a working direct link
 }
 
 func (cl *cluster) knet() bool { return cl.transport != "udp" && cl.transport != "udpu" }
@@ -56,6 +57,10 @@ func (r *run) inspect(ctx context.Context) *cluster {
 	slices.Sort(cl.nodes)
 	cl.readLinks(ctx, keys)
 	cl.unheard, _ = cmap.Get[string](ctx, keys, "runtime.totem.unheard")
+	cl.relays = map[uint32]uint32{}
+	for _, id := range cl.nodes {
+		cl.relays[id], _ = cmap.Get[uint32](ctx, keys, "runtime.totem.relay."+strconv.FormatUint(uint64(id), 10))
+	}
 	return cl
 }
 
@@ -121,6 +126,9 @@ func (r *run) nodeStatus(ctx context.Context) int {
 			continue
 		}
 		r.Printf("nodeid: %d reachable%s%s\n", s.NodeID, word(s.Remote, " remote"), word(s.External, " external"))
+		if via := cl.relays[id]; via != 0 {
+			r.Printf("   RELAY: through nodeid %d\n", via)
+		}
 		for i, l := range s.Links {
 			if !l.Enabled {
 				continue

@@ -24,7 +24,7 @@ var severities = map[string]string{
 
 	"watchdog-short": severityWarning,
 	"standstill":     severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
-	"link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
+	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
 

@@ -1,0 +1,144 @@
+package relay
+
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+)
+
+const (
+	// probeInterval applies to the relay in use, and to a search for its first eagerFor. A longer search is most likely
+	// for a host that is down.
+	probeInterval = 100 * time.Millisecond
+	lazyInterval  = 500 * time.Millisecond
+	eagerFor      = 600 * time.Millisecond
+
+	// A relay without a reply is replaced after staleAfter if another one works, and is given up after lostAfter.
+	staleAfter = 3 * probeInterval
+	lostAfter  = 2 * time.Second
+
+	// The hold time starts at firstHold. It doubles whenever the direct path fails again within stableAfter.
+	firstHold, longestHold = 400 * time.Millisecond, 30 * time.Second
+	stableAfter            = 30 * time.Second
+
+	// budget is how many probes all eager searches of a node send per interval, and likewise all lazy ones.
+	budget = 8
+)
+
+// Direct is the condition of the direct links to a host.
+type Direct uint8
+
+// The conditions.
+const (
+	Working   Direct = iota
+	Uncertain        // a ping is outstanding, or a link is coming up
+	Failed
+)
+
+// Route is the path to one host. The zero value is the direct one.
+type Route struct {
+	via      uint16        `handover:"via"`
+	replied  clock.Instant `handover:"replied"`  // last reply through via
+	probed   clock.Instant `handover:"probed"`   // last probe through via
+	search   clock.Instant `handover:"search"`   // start of the search; 0 if there is none
+	searched clock.Instant `handover:"searched"` // its last round
+	restored clock.Instant `handover:"restored"` // since when the direct path has not failed; 0 while it has
+	returned clock.Instant `handover:"returned"` // when traffic last returned to it
+	hold     time.Duration `handover:"hold"`
+}
+
+// Via returns the relay in use, or 0.
+func (r *Route) Via() uint16 { return r.via }
+
+// Update applies the condition of the direct path, and the timeouts.
+func (r *Route) Update(now clock.Instant, direct Direct) {
+	if direct == Failed {
+		r.restored = 0
+	} else if r.restored == 0 {
+		r.restored = now
+	}
+	stale := now.Sub(r.replied) >= staleAfter
+	switch {
+	case r.via == 0:
+	case direct == Working && (stale || now.Sub(r.restored) >= r.hold):
+		r.via, r.returned = 0, now
+	case now.Sub(r.replied) >= lostAfter:
+		r.via = 0
+	}
+	if direct != Failed || r.via != 0 && !stale {
+		r.search = 0
+	} else if r.search == 0 {
+		r.search, r.searched = now, 0
+	}
+}
+
+// Reply takes the reply to a probe that has passed through a relay. Update precedes it.
+func (r *Route) Reply(now clock.Instant, via uint16) {
+	if via != r.via && r.search == 0 {
+		return
+	}
+	if r.via == 0 {
+		if r.returned == 0 || now.Sub(r.returned) >= stableAfter {
+			r.hold = 0
+		}
+		r.hold = min(max(2*r.hold, firstHold), longestHold)
+	}
+	r.via, r.replied, r.search = via, now, 0
+}
+
+// Distrust reports that a node is unreachable. If it is the relay, the search need not wait for a timeout.
+func (r *Route) Distrust(now clock.Instant, node uint16) {
+	if node == r.via {
+		r.replied = min(r.replied, now.Add(-staleAfter))
+	}
+}
+
+// Searches counts the searches of a node, which share its budget of probes.
+type Searches struct{ eager, lazy int }
+
+// Add counts a route if it searches.
+func (s *Searches) Add(now clock.Instant, r *Route) {
+	switch {
+	case r.search == 0:
+	case r.eager(now):
+		s.eager++
+	default:
+		s.lazy++
+	}
+}
+
+func (r *Route) eager(now clock.Instant) bool { return now.Sub(r.search) < eagerFor }
+
+// Probes is what is due for a route.
+type Probes struct {
+	// Keepalive asks for a probe through the relay in use.
+	Keepalive bool
+	// Candidates is the number of other nodes to probe through.
+	Candidates int
+	// Next is when Update and Due have to be called again.
+	Next clock.Instant
+}
+
+// Due returns the probes to send now, and counts them as sent. all includes this route.
+func (r *Route) Due(now clock.Instant, all Searches) Probes {
+	p := Probes{Next: clock.Never}
+	if r.via != 0 {
+		if p.Keepalive = now.Sub(r.probed) >= probeInterval; p.Keepalive {
+			r.probed = now
+		}
+		p.Next = r.probed.Add(probeInterval)
+	}
+	if r.search == 0 {
+		return p
+	}
+	interval, rivals := lazyInterval, max(all.lazy, 1)
+	if r.eager(now) {
+		interval, rivals = probeInterval, max(all.eager, 1)
+	}
+	interval *= time.Duration((rivals + budget - 1) / budget)
+	if r.searched == 0 || now.Sub(r.searched) >= interval {
+		r.searched, p.Candidates = now, max(budget/rivals, 1)
+	}
+	p.Next = min(p.Next, r.searched.Add(interval))
+	return p
+}

@@ -1,0 +1,168 @@
+package knet
+
+import (
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/knet/internal/relay"
+	"github.com/corosync-go/corosync/daemon/knet/packet"
+)
+
+// A relayed message is an ordinary message on each of its two hops, so fragmentation, compression, encryption and the choice
+// of a link apply per hop. A relay forwards only on its direct links, and marks what it forwards; there can be no loop.
+
+// relaying is the state of a handle for all relayed paths.
+type relaying struct {
+	enabled bool
+	// active are the hosts that are reached through a relay. It is part of routes, and as current.
+	active []*host
+	// pending is sent at the end of the turn's input or timers: forwarded messages, probes and their replies.
+	pending []Message
+	batch   []Message
+	cursor  int // of the next candidate
+}
+
+// The payloads of a relay probe.
+var probeRequest, probeReply = []byte{0}, []byte{1}
+
+// SetRelay says whether this node uses relays, and serves as one. That is off at first.
+func (h *Handle) SetRelay(enabled bool) {
+	if h.relay.enabled != enabled {
+		h.relay.enabled = enabled
+		h.wakeAt(h.env.Turns.Now())
+	}
+}
+
+// Relay returns the node through which messages to a host pass, or 0 if they take a direct link.
+func (h *Handle) Relay(id NodeID) NodeID {
+	if n := h.byID[id]; n != nil {
+		return n.via()
+	}
+	return 0
+}
+
+func (n *host) via() NodeID { return NodeID(n.route.Via()) }
+
+// direct returns the condition of the links to the host.
+func (n *host) direct(now clock.Instant) relay.Direct {
+	const unansweredPings = 3
+	state := relay.Failed
+	for _, l := range n.links {
+		switch {
+		case l == nil || !l.live.Answered():
+		case l.live.Up() && l.doubt == 0:
+			return relay.Working
+		case !l.live.Up() || now.Sub(l.doubt) < unansweredPings*l.live.Retry():
+			state = relay.Uncertain
+		}
+	}
+	return state
+}
+
+// checkRoutes queues the probes that are due, and returns when it has to run again.
+func (h *Handle) checkRoutes(now clock.Instant) clock.Instant {
+	var searches relay.Searches
+	for _, n := range h.hosts {
+		h.updateRoute(n, now, 0)
+		searches.Add(now, &n.route)
+	}
+	next := clock.Never
+	for _, n := range h.hosts {
+		due := n.route.Due(now, searches)
+		if due.Keepalive {
+			h.queueRelayed(n.via(), n.ID, packet.RelayProbe, probeRequest)
+		}
+		for i := 0; i < len(h.hosts) && due.Candidates > 0; i++ {
+			h.relay.cursor = (h.relay.cursor + 1) % len(h.hosts)
+			via := h.hosts[(h.relay.cursor+int(h.set.Node))%len(h.hosts)] // nodes start at different relays
+			if via.relays && via.via() == 0 && via.ID != n.via() && via.direct(now) != relay.Failed {
+				h.queueRelayed(via.ID, n.ID, packet.RelayProbe, probeRequest)
+				due.Candidates--
+			}
+		}
+		next = min(next, due.Next)
+	}
+	return next
+}
+
+// lostNeighbour starts the search for a relay to a host without links, and for those that it has relayed to.
+func (h *Handle) lostNeighbour(n *host) {
+	now := h.env.Turns.Now()
+	for _, other := range h.hosts {
+		other.route.Distrust(now, uint16(n.ID))
+	}
+	if h.relay.enabled {
+		h.wakeAt(now)
+	}
+}
+
+// updateRoute brings the route to a host up to date. replied, if not 0, is a relay through which the host has just replied.
+func (h *Handle) updateRoute(n *host, now clock.Instant, replied NodeID) {
+	before, direct := n.via(), n.direct(now)
+	if !h.relay.enabled {
+		n.route = relay.Route{}
+	} else if n.route.Update(now, direct); replied != 0 {
+		n.route.Reply(now, uint16(replied))
+	}
+	switch via := n.via(); {
+	case via == before:
+		return
+	case via != 0:
+		h.log.Warningf("relay: no direct link to %v works; relaying through %v", n, h.byID[via])
+	case direct == relay.Working:
+		h.log.Noticef("relay: the direct path to %v is in use again", n)
+	default:
+		h.log.Warningf("relay: %v is no longer reached through node %d", n, before)
+	}
+	h.routes.stale = true
+}
+
+func (h *Handle) queueRelayed(via, peer NodeID, channel uint8, data []byte) {
+	h.relay.pending = append(h.relay.pending, Message{To: via, Data: data, channel: channel, peer: peer})
+}
+
+// sendPending must not run while control packets wait for a flush.
+func (h *Handle) sendPending() {
+	if len(h.relay.pending) == 0 {
+		return
+	}
+	h.update()
+	h.transmit(h.relay.pending)
+	clear(h.relay.pending)
+	h.relay.pending = h.relay.pending[:0]
+}
+
+// sendRelayed sends the copies of messages that pass through a relay.
+func (h *Handle) sendRelayed(messages []Message) {
+	batch := h.relay.batch
+	for _, n := range h.relay.active {
+		for i := range messages {
+			if m := &messages[i]; m.To == 0 || m.To == n.ID {
+				batch = append(batch, Message{To: n.via(), Data: m.Data, channel: packet.RelayData, peer: n.ID})
+			}
+		}
+	}
+	h.transmit(batch)
+	clear(batch)
+	h.relay.batch = batch[:0]
+}
+
+// receiveRelayed takes a message on a relay channel from a neighbour. It reports whether the message is for the handler.
+// message stays valid until sendPending.
+func (h *Handle) receiveRelayed(from *host, head *packet.DataHeader, message []byte) bool {
+	peer := h.byID[NodeID(head.Peer)]
+	switch {
+	case !h.relay.enabled:
+	case peer == nil || peer == from: // the nodelists may differ during a reload, which is no fault of the neighbour
+	case head.Channel == packet.RelayData|packet.Forwarded:
+		return true
+	case head.Channel&packet.Forwarded == 0:
+		if peer.relays {
+			h.queueRelayed(peer.ID, from.ID, head.Channel|packet.Forwarded, message)
+		}
+	case string(message) == string(probeRequest):
+		h.queueRelayed(from.ID, peer.ID, packet.RelayProbe, probeReply)
+	case string(message) == string(probeReply):
+		h.updateRoute(peer, h.in.now, from.ID)
+		h.wakeAt(h.in.now)
+	}
+	return false
+}
