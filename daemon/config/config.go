@@ -143,7 +143,7 @@ func (p *Params) Silence() time.Duration { return ms(p.SilenceMs) }
 func (p *Params) Notice() time.Duration {
 	longest := p.Token() + p.Consensus()
 	if p.SilenceMs > 0 {
-		longest = min(longest, p.Silence())
+		longest = min(longest, p.Silence()*13/10) // it counts from when a held token is overdue
 	}
 	return longest
 }
@@ -356,7 +356,7 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 		_ = m.SetUint32("runtime.config.totem."+x.key, n)
 	}
 	if p.SilenceMs, _ = get("totem.silence_timeout"); p.SilenceMs > 0 {
-		p.SilenceMs = max(p.SilenceMs, p.leastSilenceMs())
+		p.SilenceMs = max(p.SilenceMs, leastSilenceMs(get))
 	}
 	// The C daemon has no such key, so it is there only if the file has it.
 	if key := "runtime.config.totem.silence_timeout"; p.SilenceMs > 0 || m.Has(key) {
@@ -394,10 +394,12 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 	}
 }
 
-// leastSilenceMs is how long it takes to find out who is silent: a token may have to be sent again first. Then all ask for signs of
-// life, compare what they hear, and tell the result.
-func (p *Params) leastSilenceMs() uint32 {
-	return p.TokenRetransmitMs + max(4*p.MergeMs, 4*p.JoinMs+p.SendJoinMs) + 2*p.JoinMs
+// leastSilenceMs leaves nodes that send no heartbeats, such as C nodes, the time for two JOINs within the part of the timeout
+// that is meant for them. Only configured intervals count: the defaults that grow with the cluster are not upstream's.
+func leastSilenceMs(get func(key string) (uint32, bool)) uint32 {
+	join, _ := get("totem.join")
+	sendJoin, _ := get("totem.send_join")
+	return clampMs((float64(sendJoin) + 2*float64(join)) / 0.4)
 }
 
 // IsParam says whether a change of key changes Params.

@@ -321,11 +321,11 @@ func TestExample(t *testing.T) {
 func TestSilenceTimeout(t *testing.T) {
 	const key = "runtime.config.totem.silence_timeout"
 	for lines, want := range map[string]uint32{
-		"silence_timeout: 5000":                                    5000,
-		"silence_timeout: 1000":                                    714 + 800 + 100,
-		"silence_timeout: 1000\ntoken: 1000\nsend_join: 1000":      238 + 1200 + 100,
-		"silence_timeout: 1000\ntoken: 1000\nmerge: 30":            1000,
-		"silence_timeout: 1000\ntoken: 1000\njoin: 300\nmerge: 30": 238 + 1200 + 600,
+		"silence_timeout: 5000":                           5000,
+		"silence_timeout: 1000":                           1000,
+		"silence_timeout: 1000\ntoken: 30000\nmerge: 900": 1000,
+		"silence_timeout: 1000\nsend_join: 1000":          2500,
+		"silence_timeout: 1000\njoin: 300":                1500,
 	} {
 		m, c, err := load(t, withNodes(1, lines))
 		if err != nil {

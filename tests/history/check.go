@@ -59,6 +59,8 @@ type Violation struct {
 	Property Property
 	Reason   string
 	Events   []string
+	// Nodes, if known, are those whose daemons can have caused it: the observers, and the origin of the message or process.
+	Nodes []uint32
 }
 
 func (v Violation) String() string {
@@ -141,6 +143,38 @@ type checker struct {
 	lifeOf map[LifeMsg]*lifeTrack
 	found  []Violation
 	count  map[Property]int
+	// byNodes counts the violations with Nodes. Those of one node must not crowd out those of another.
+	byNodes map[string]int
+}
+
+// suspects reports violations that certain nodes can have caused.
+type suspects struct {
+	c     *checker
+	nodes []uint32
+}
+
+func (c *checker) about(nodes ...uint32) suspects {
+	return suspects{c, slices.Compact(slices.Sorted(slices.Values(nodes)))}
+}
+
+func (s suspects) fail(p Property, events []string, format string, args ...any) {
+	c, key := s.c, fmt.Sprint(p, s.nodes)
+	if c.byNodes == nil {
+		c.byNodes = map[string]int{}
+	}
+	if c.byNodes[key]++; c.byNodes[key] <= maxPerProperty {
+		c.found = append(c.found, Violation{Property: p, Reason: fmt.Sprintf(format, args...), Events: events, Nodes: s.nodes})
+	}
+}
+
+// Differing returns the nodes of the processes that only one of two views has.
+func Differing(a, b []Member) (nodes []uint32) {
+	for _, m := range slices.Concat(a, b) {
+		if !has(a, m) || !has(b, m) {
+			nodes = append(nodes, m.Node)
+		}
+	}
+	return nodes
 }
 
 func (c *checker) fail(p Property, events []string, format string, args ...any) {

@@ -3,6 +3,7 @@ package history
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // What CheckLives looks for, besides the properties that it has in common with
@@ -77,6 +78,8 @@ type Step struct {
 	Quorate      bool
 	Joined, Left []uint32
 	Frames       int
+	// NoToken is how long the token had been absent at a LifeQuorum.
+	NoToken time.Duration
 }
 
 func (s Step) String() string {
@@ -269,7 +272,7 @@ func (c *checker) lifeMessages(ts []*lifeTrack) {
 			m := s.Msg
 			c.lifeOf[m] = t
 			if _, ok := t.pos[m]; !ok && !t.Ended && c.opt.Settled && !across[m] {
-				c.fail(SelfDelivery, []string{t.at(i)}, "the sender never delivered its own message")
+				c.about(t.Node).fail(SelfDelivery, []string{t.at(i)}, "the sender never delivered its own message")
 			}
 		}
 	}
@@ -349,11 +352,11 @@ func (c *checker) lifeSet(p, q *lifeTrack, sp, sq stay, pf, pt, qf, qt int) {
 	for k := range max(len(dp), len(dq)) {
 		switch {
 		case k >= len(dq):
-			c.fail(SameSet, []string{p.at(dp[k])}, "delivered in ring %v, but not by %v, though both went on together", sp.ring, q)
+			c.about(p.Node, q.Node, p.Steps[dp[k]].Msg.Node).fail(SameSet, []string{p.at(dp[k])}, "delivered in ring %v, but not by %v, though both went on together", sp.ring, q)
 		case k >= len(dp):
-			c.fail(SameSet, []string{q.at(dq[k])}, "delivered in ring %v, but not by %v, though both went on together", sp.ring, p)
+			c.about(p.Node, q.Node, q.Steps[dq[k]].Msg.Node).fail(SameSet, []string{q.at(dq[k])}, "delivered in ring %v, but not by %v, though both went on together", sp.ring, p)
 		case p.Steps[dp[k]].Msg != q.Steps[dq[k]].Msg:
-			c.fail(SameSet, []string{p.at(dp[k]), q.at(dq[k])}, "delivery %d in ring %v differs, though both went on together", k, sp.ring)
+			c.about(p.Node, q.Node, p.Steps[dp[k]].Msg.Node, q.Steps[dq[k]].Msg.Node).fail(SameSet, []string{p.at(dp[k]), q.at(dq[k])}, "delivery %d in ring %v differs, though both went on together", k, sp.ring)
 		default:
 			continue
 		}

@@ -59,9 +59,9 @@ func (c *checker) perSender() {
 			if s, ok := last[e.Msg.Incarnation]; ok {
 				switch {
 				case e.Msg.Seq < s.seq:
-					c.fail(FIFO, []string{at(t, s.i), at(t, i)}, "a sender's messages are out of order")
+					c.about(t.ID.Node, e.Sender.Node).fail(FIFO, []string{at(t, s.i), at(t, i)}, "a sender's messages are out of order")
 				case e.Msg.Seq > s.seq+1:
-					c.fail(FIFO, []string{at(t, s.i), at(t, i)}, "%d messages of a sender in the view are missing", e.Msg.Seq-s.seq-1)
+					c.about(t.ID.Node, e.Sender.Node).fail(FIFO, []string{at(t, s.i), at(t, i)}, "%d messages of a sender in the view are missing", e.Msg.Seq-s.seq-1)
 				}
 			}
 			last[e.Msg.Incarnation] = state{e.Msg.Seq, i}
@@ -86,7 +86,7 @@ func (c *checker) selfDelivery() {
 				continue
 			}
 			if _, ok := t.pos[e.Msg]; !ok {
-				c.fail(SelfDelivery, []string{at(t, i)}, "the sender never delivered its own message")
+				c.about(t.ID.Node).fail(SelfDelivery, []string{at(t, i)}, "the sender never delivered its own message")
 			}
 		}
 	}

@@ -60,13 +60,23 @@ type QuorumRules struct {
 	AutoTieBreaker  bool
 	AllowDownscale  bool
 	LastManStanding time.Duration // the window; 0 is off
+	// FastestClock, optional, is the highest rate of a node's clock.
+	FastestClock float64
 	// Stale is how long two nodes of different rings may both say that they are quorate; 0 for ever.
 	Stale time.Duration
+	// Silence is silence_timeout, or 0. A node that has had no token for so long gives up its quorum, because the others are
+	// about to continue without it. It cannot know whether they will.
+	Silence time.Duration
 }
 
 // splits says that the rules allow two quorate partitions.
 func (r *QuorumRules) splits() bool {
 	return r.TwoNode || r.AutoTieBreaker || r.LastManStanding > 0 || r.Expected > 0
+}
+
+// shortestWindow is how soon the window of last_man_standing may end.
+func (r *QuorumRules) shortestWindow() time.Duration {
+	return time.Duration(float64(r.LastManStanding) / max(r.FastestClock, 10.0/9))
 }
 
 // least is how many nodes the configuration has at least.
@@ -200,7 +210,7 @@ func (c *quorumChecker) enter(v *voter, i int) {
 		stay := time.Duration(s.Time-v.t.Steps[v.ringStep].Time) * time.Microsecond
 		if w := c.rules.LastManStanding; w > 0 && v.quorate {
 			// Clocks differ: what may have happened, and what must have.
-			if slices.ContainsFunc(v.losses, func(at int64) bool { return time.Duration(s.Time-at)*time.Microsecond >= w*9/10 }) {
+			if slices.ContainsFunc(v.losses, func(at int64) bool { return time.Duration(s.Time-at)*time.Microsecond >= c.rules.shortestWindow() }) {
 				v.expected = min(v.expected, len(old))
 			}
 			if v.shrunk && stay >= w*12/10 {
@@ -209,7 +219,7 @@ func (c *quorumChecker) enter(v *voter, i int) {
 		}
 	} else {
 		v.stayed, v.shrunk, v.previous = 0, false, nil
-		if w := c.rules.LastManStanding; w > 0 && v.ringStep >= 0 && time.Duration(s.Time-v.t.Steps[v.ringStep].Time)*time.Microsecond >= w*9/10 {
+		if w := c.rules.LastManStanding; w > 0 && v.ringStep >= 0 && time.Duration(s.Time-v.t.Steps[v.ringStep].Time)*time.Microsecond >= c.rules.shortestWindow() {
 			// The window ran in a synchronisation that did not end. All may have told their votes by then.
 			v.expected = min(v.expected, len(v.nodes))
 		}
@@ -343,7 +353,7 @@ func (c *quorumChecker) granted(v *voter, p *pool, have int, events []string) {
 	switch {
 	case 2*have > expected, c.rules.TwoNode:
 	case !tie:
-		c.fail(Votes, events, "quorate with %d of %d votes", have, expected)
+		c.about(v.nodes...).fail(Votes, events, "quorate with %d of %d votes", have, expected)
 	case !slices.ContainsFunc(v.lowest, func(id uint32) bool { return slices.Contains(v.nodes, id) }):
 		c.fail(TieBreaker, events, "quorate with half of the votes, but the lowest node was one of %v", v.lowest)
 	}

@@ -37,7 +37,8 @@ func (c *quorumChecker) early(v *voter, i int) bool {
 			return false
 		}
 	}
-	if !c.rules.splits() && !c.rules.Removed && !c.parted(v, i) && !c.absent(v, i) {
+	isolated := c.rules.Silence > 0 && v.t.Steps[i].NoToken >= c.rules.Silence
+	if !c.rules.splits() && !c.rules.Removed && !isolated && !c.parted(v, i) && !c.absent(v, i) {
 		c.fail(Steady, []string{v.t.at(v.told), v.t.at(i)}, "quorum is lost, but all are there")
 	}
 	return true
@@ -142,13 +143,13 @@ func (c *quorumChecker) stale(lives []*Life) {
 	}
 	at := func(w word) string { return (&lifeTrack{Life: lives[w.life]}).at(w.step) }
 	// check ends a stretch of time, or begins one.
-	check := func(from *int64, wrong bool, time int64, bound time.Duration, events func() []string, text string) {
+	check := func(from *int64, wrong bool, time int64, bound time.Duration, events func() []string, text string, nodes ...uint32) {
 		switch {
 		case wrong && *from == 0:
 			*from = time
 		case !wrong && *from != 0:
 			if d := micros(time - *from); bound > 0 && d > bound {
-				c.fail(Stale, events(), text, clockOf(*from), d, bound)
+				c.about(nodes...).fail(Stale, events(), text, clockOf(*from), d, bound)
 			}
 			*from = 0
 		}
@@ -157,7 +158,7 @@ func (c *quorumChecker) stale(lives []*Life) {
 		old := now[w.life]
 		now[w.life] = w
 		check(&alone[w.life], w.quorate && 2*len(w.nodes) <= c.rules.least(), w.time, tooFew, func() []string { return []string{at(old)} },
-			"from %s on a node says for %v that it is quorate in a ring with too few votes; allowed are %v")
+			"from %s on a node says for %v that it is quorate in a ring with too few votes; allowed are %v", lives[w.life].Node)
 		for o := range now {
 			if o == w.life {
 				continue
@@ -165,7 +166,7 @@ func (c *quorumChecker) stale(lives []*Life) {
 			a, b := min(o, w.life), max(o, w.life)
 			check(&since[a][b], w.quorate && now[o].quorate && apart(w, now[o]), w.time, c.rules.Stale,
 				func() []string { return []string{at(old), at(now[o])} },
-				"from %s on two nodes of different rings say for %v that they are quorate; allowed are %v")
+				"from %s on two nodes of different rings say for %v that they are quorate; allowed are %v", lives[a].Node, lives[b].Node)
 		}
 	}
 	for _, w := range words {

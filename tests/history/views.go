@@ -26,12 +26,12 @@ func (c *checker) views() {
 				cur, in = e.Members, has(e.Members, t.ID)
 			case Deliver:
 				if !has(cur, e.Sender) {
-					c.fail(ViewArithmetic, []string{at(t, i)}, "the sender is not in the view %v", cur)
+					c.about(t.ID.Node, e.Sender.Node).fail(ViewArithmetic, []string{at(t, i)}, "the sender is not in the view %v", cur)
 				}
 			case Ring:
 				for _, m := range cur {
 					if !slices.Contains(e.Nodes, m.Node) {
-						c.fail(ViewArithmetic, []string{at(t, i)}, "member %v of the view is not in the ring", m)
+						c.about(t.ID.Node, m.Node).fail(ViewArithmetic, []string{at(t, i)}, "member %v of the view is not in the ring", m)
 					}
 				}
 			}
@@ -57,13 +57,13 @@ func (c *checker) step(t *track, i int, cur []Member, in bool) {
 	}
 	for _, ch := range e.Left {
 		if in && !next[ch.Member] {
-			c.fail(ViewArithmetic, []string{at(t, i)}, "%v left but was not in the view %v", ch.Member, cur)
+			c.about(t.ID.Node, ch.Node).fail(ViewArithmetic, []string{at(t, i)}, "%v left but was not in the view %v", ch.Member, cur)
 		}
 		delete(next, ch.Member)
 	}
 	for _, ch := range e.Joined {
 		if next[ch.Member] {
-			c.fail(ViewArithmetic, []string{at(t, i)}, "%v joined but was in the view already", ch.Member)
+			c.about(t.ID.Node, ch.Node).fail(ViewArithmetic, []string{at(t, i)}, "%v joined but was in the view already", ch.Member)
 		}
 		next[ch.Member] = true
 	}
@@ -73,10 +73,10 @@ func (c *checker) step(t *track, i int, cur []Member, in bool) {
 	}
 	slices.SortFunc(want, compareMembers)
 	if !sameMembers(want, e.Members) {
-		c.fail(ViewArithmetic, []string{at(t, i)}, "the view before was %v, so this one should be %v", cur, want)
+		c.about(t.ID.Node).fail(ViewArithmetic, []string{at(t, i)}, "the view before was %v, so this one should be %v", cur, want)
 	}
 	if i > 0 && in && !has(e.Members, t.ID) && !slices.ContainsFunc(e.Left, func(ch Change) bool { return ch.Member == t.ID }) {
-		c.fail(ViewArithmetic, []string{at(t, i)}, "the process itself vanished from the view")
+		c.about(t.ID.Node).fail(ViewArithmetic, []string{at(t, i)}, "the process itself vanished from the view")
 	}
 }
 
@@ -125,11 +125,11 @@ func (c *checker) reasons() {
 					}
 					// 3.1 names processes again that have ended in a synchronisation, and then says once more that they have.
 					if witness.t != nil && gone[ch.Member] > over && !c.opt.CReceivers {
-						c.fail(Reasons, []string{at(t, i), at(witness.t, witness.last)}, "%v is said to have ended, and sends", ch.Member)
+						c.about(t.ID.Node, ch.Node).fail(Reasons, []string{at(t, i), at(witness.t, witness.last)}, "%v is said to have ended, and sends", ch.Member)
 					}
 				case reasonNodeDown:
 					if ch.Node == t.ID.Node {
-						c.fail(Reasons, []string{at(t, i)}, "the own node is said to have gone")
+						c.about(t.ID.Node).fail(Reasons, []string{at(t, i)}, "the own node is said to have gone")
 					}
 				}
 			}
@@ -137,11 +137,11 @@ func (c *checker) reasons() {
 				switch ch.Reason {
 				case reasonJoin:
 					if joined[ch.Member]++; len(lives[ch.Member]) > 0 && joined[ch.Member] > len(lives[ch.Member]) {
-						c.fail(Reasons, []string{at(t, i)}, "%v is said to join for the %d. time, of %d", ch.Member, joined[ch.Member], len(lives[ch.Member]))
+						c.about(t.ID.Node, ch.Node).fail(Reasons, []string{at(t, i)}, "%v is said to join for the %d. time, of %d", ch.Member, joined[ch.Member], len(lives[ch.Member]))
 					}
 				case reasonNodeUp:
 					if ch.Node == t.ID.Node {
-						c.fail(Reasons, []string{at(t, i)}, "the own node is said to have come")
+						c.about(t.ID.Node).fail(Reasons, []string{at(t, i)}, "the own node is said to have come")
 					}
 				}
 			}
@@ -154,6 +154,7 @@ func (c *checker) rings() {
 	type seen struct {
 		nodes []uint32
 		where string
+		node  uint32
 	}
 	first := map[RingID]seen{}
 	for _, t := range c.procs {
@@ -163,17 +164,17 @@ func (c *checker) rings() {
 				continue
 			}
 			if !slices.Contains(e.Nodes, t.ID.Node) {
-				c.fail(RingIdentity, []string{at(t, i)}, "the ring does not hold the process's own node")
+				c.about(t.ID.Node).fail(RingIdentity, []string{at(t, i)}, "the ring does not hold the process's own node")
 			}
 			if e.Ring != last && e.Ring.Seq <= last.Seq {
-				c.fail(RingIdentity, []string{at(t, i)}, "ring %v comes after ring %v", e.Ring, last)
+				c.about(t.ID.Node).fail(RingIdentity, []string{at(t, i)}, "ring %v comes after ring %v", e.Ring, last)
 			}
 			last = e.Ring
 			s, ok := first[e.Ring]
 			if !ok || c.opt.Forgetful {
-				first[e.Ring] = seen{e.Nodes, at(t, i)}
+				first[e.Ring] = seen{e.Nodes, at(t, i), t.ID.Node}
 			} else if !slices.Equal(s.nodes, e.Nodes) {
-				c.fail(RingIdentity, []string{s.where, at(t, i)}, "one ring id, two sets of members")
+				c.about(s.node, t.ID.Node).fail(RingIdentity, []string{s.where, at(t, i)}, "one ring id, two sets of members")
 			}
 		}
 	}
@@ -229,6 +230,12 @@ func (t *track) reused(m Member, from, to int) bool {
 	return false
 }
 
+// leftBefore reports whether t had left the group before o's join was accepted.
+func (t *track) leftBefore(o *track) bool {
+	i := slices.IndexFunc(o.Events, func(e Event) bool { return e.Kind == Accepted })
+	return t.Left() && i >= 0 && t.Events[len(t.Events)-1].Time < o.Events[i].Time
+}
+
 // sameSet compares the deliveries of pairs in rings that both went through.
 func (c *checker) sameSet() {
 	type stay struct {
@@ -273,6 +280,9 @@ func (c *checker) samePair(p, q *track, sp, sq segment) {
 	if p.joined < 0 || p.joined >= pt || q.joined < 0 || q.joined >= qt {
 		return // one was told of the ring, but was not in the group yet
 	}
+	if p.leftBefore(q) || q.leftBefore(p) {
+		return // the address in the later one's view is that of a successor
+	}
 	switch {
 	case !sp.ends && !sq.ends && sp.next == sq.next:
 		if p.parted(q.ID, sp) || q.parted(p.ID, sq) {
@@ -300,11 +310,11 @@ func (c *checker) samePair(p, q *track, sp, sq segment) {
 	for k := 0; k < len(dp) || k < len(dq); k++ {
 		switch {
 		case k >= len(dq):
-			c.fail(SameSet, []string{at(p, dp[k])}, "delivered in ring %v by %v (%d there), but not by %v (%d), though both went on together", sp.ring, p.Process, len(dp), q.Process, len(dq))
+			c.about(p.ID.Node, q.ID.Node, p.Events[dp[k]].Sender.Node).fail(SameSet, []string{at(p, dp[k])}, "delivered in ring %v by %v (%d there), but not by %v (%d), though both went on together", sp.ring, p.Process, len(dp), q.Process, len(dq))
 		case k >= len(dp):
-			c.fail(SameSet, []string{at(q, dq[k])}, "delivered in ring %v by %v (%d there), but not by %v (%d), though both went on together", sp.ring, q.Process, len(dq), p.Process, len(dp))
+			c.about(p.ID.Node, q.ID.Node, q.Events[dq[k]].Sender.Node).fail(SameSet, []string{at(q, dq[k])}, "delivered in ring %v by %v (%d there), but not by %v (%d), though both went on together", sp.ring, q.Process, len(dq), p.Process, len(dp))
 		case p.Events[dp[k]].Msg != q.Events[dq[k]].Msg:
-			c.fail(SameSet, []string{at(p, dp[k]), at(q, dq[k])}, "delivery %d in ring %v differs, though both went on together", k, sp.ring)
+			c.about(p.ID.Node, q.ID.Node, p.Events[dp[k]].Sender.Node, q.Events[dq[k]].Sender.Node).fail(SameSet, []string{at(p, dp[k]), at(q, dq[k])}, "delivery %d in ring %v differs, though both went on together", k, sp.ring)
 		default:
 			continue
 		}
@@ -416,7 +426,7 @@ func (c *checker) sameView() {
 			}
 			va, vb := w.t.members(w.i), t.members(i)
 			if !sameMembers(va, vb) && c.together(w.t, t, a, b) {
-				c.fail(SameView, []string{at(w.t, w.i), fmt.Sprint("view ", va), at(t, i), fmt.Sprint("view ", vb)}, "the same message, two views")
+				c.about(append(Differing(va, vb), w.t.ID.Node, t.ID.Node)...).fail(SameView, []string{at(w.t, w.i), fmt.Sprint("view ", va), at(t, i), fmt.Sprint("view ", vb)}, "the same message, two views")
 			}
 		}
 	}
@@ -440,7 +450,7 @@ func (c *checker) finalView() {
 		}
 		a, b := f.members(len(f.Events)-1), t.members(len(t.Events)-1)
 		if !sameMembers(a, b) {
-			c.fail(FinalView, []string{fmt.Sprintf("%v: %v", f.Process, a), fmt.Sprintf("%v: %v", t.Process, b)}, "two final views in ring %v", s.ring)
+			c.about(append(Differing(a, b), f.ID.Node, t.ID.Node)...).fail(FinalView, []string{fmt.Sprintf("%v: %v", f.Process, a), fmt.Sprintf("%v: %v", t.Process, b)}, "two final views in ring %v", s.ring)
 		}
 	}
 }

@@ -105,33 +105,17 @@ type Result struct {
 	Excused map[string]int
 }
 
-// brokenByC are the promises that the C daemon's rules break, as srp, pg, cpg and votequorum follow them on the nodes of Plan.CRules:
-//
-//   - What is still in the transitional queue when a synchronisation ends waits there until the next change: who has sent it
-//     does not get it, a process that has joined is not seen, a reload waits (self-delivery, liveness, ghost, final-view, reload).
-//   - A late frame of that queue destroys the beginning of a longer message, and with a message of which the beginning is
-//     missing a whole run is dropped (fifo, same-set, and leaves and joins with them: ghost, same-view, view-arithmetic).
-//   - A JOIN that is not believed is answered, and so is the answer: there are ever more (storm).
-//   - A synchronisation that is cut short forgets who had left, and a process that goes away during one is announced before
-//     its node's joinlist names it: messages are missing, and members are named without a process (fifo, same-set, ghost, reasons).
-//     And clients that join then are told the next ring's id with the members of the last (ring-identity).
-//   - last_man_standing counts members that have not told their votes (votes).
-//   - A node keeps its quorum until a synchronisation takes it away, which may never end (stale-quorum).
-//   - Who comes from another ring drops the rest of a message that the change has cut (the same).
-//
-// What remains must hold in rings of both: one order, nothing twice, nothing invented or damaged, quorum, answers.
-var brokenByC = map[string]bool{
-	"self-delivery": true, "fifo": true, "same-set": true, "liveness": true, "ghost": true, "same-view": true,
-	"final-view": true, "view-arithmetic": true, "storm": true, "ring-identity": true, "reasons": true,
-	"stale-quorum": true, "reload": true,
-}
-
 // maxViolations bounds what one run reports.
 const maxViolations = 20
 
 func (c *Cluster) violate(property, format string, args ...any) {
+	c.blame(nil, property, format, args...)
+}
+
+// blame reports a violation that the daemons of certain nodes can have caused.
+func (c *Cluster) blame(nodes []uint32, property, format string, args ...any) {
 	v := Violation{property, fmt.Sprintf(format, args...)}
-	if len(c.Plan.CRules) > 0 && (brokenByC[property] || property == "votes" && c.Plan.LastManStandingMs > 0) {
+	if c.causedByC(property, nodes) {
 		c.log(nil, "C rules", "%v", v)
 		c.excused[property]++
 		return
@@ -398,7 +382,7 @@ func (c *Cluster) Settle() {
 	from := c.world.Now()
 	bound := c.bound()
 	if !c.runUntil(bound, c.informed) {
-		c.violate("reload", "not all nodes have read their files %v after the last fault", bound)
+		c.blame(c.outdatedNodes(), "reload", "not all nodes have read their files %v after the last fault", bound)
 	}
 	if !c.runUntil(bound, func() bool { return c.formed() && c.turns(from) }) {
 		c.violate("liveness", "no common ring %v after the last fault: %s", bound, c.states())
@@ -408,22 +392,27 @@ func (c *Cluster) Settle() {
 	c.whole = true
 	c.log(nil, "whole", "after %v", c.healing)
 	if !c.runUntil(bound, c.assembled) {
-		c.violate("liveness", "clients are not all members %v after the ring has formed: %s", bound, c.apart())
+		nodes, why := c.apart()
+		c.blame(nodes, "liveness", "clients are not all members %v after the ring has formed: %s", bound, why)
 		return
 	}
 	c.complete = true
 	c.log(nil, "complete", "")
 	if !c.runUntil(bound, c.served) {
-		c.violate("liveness", "clients are not served %v after the ring has formed: %s", bound, c.unserved())
+		nodes, why := c.unserved()
+		c.blame(nodes, "liveness", "clients are not served %v after the ring has formed: %s", bound, why)
 		return
 	}
 	c.run(2 * time.Second)
 }
 
 // assembled says whether every client is a member that sees all others.
-func (c *Cluster) assembled() bool { return c.apart() == "" }
+func (c *Cluster) assembled() bool {
+	_, why := c.apart()
+	return why == ""
+}
 
-func (c *Cluster) apart() string {
+func (c *Cluster) apart() (nodes []uint32, why string) {
 	count := map[string]int{}
 	for _, h := range c.hosts {
 		for _, s := range h.slots {
@@ -432,48 +421,52 @@ func (c *Cluster) apart() string {
 	}
 	for _, h := range c.hosts {
 		if h.proc == nil || h.proc.watcher == nil || !h.proc.watcher.last.Quorate {
-			return fmt.Sprintf("%v is not quorate", h)
+			return nodesOf(h), fmt.Sprintf("%v is not quorate", h)
 		}
 		for _, s := range h.slots {
 			m := s.cur
 			if m == nil || m.state != memberIn || m.slow {
-				return fmt.Sprintf("%v: client of %s is not a member", h, s.group)
+				return nodesOf(h), fmt.Sprintf("%v: client of %s is not a member", h, s.group)
 			}
 			if len(m.members) < count[s.group] {
-				return fmt.Sprintf("%v: client %d sees %v, not %d", h, m.pid, m.members, count[s.group])
+				return append(history.Differing(m.members, c.wanted(s.group)), uint32(h.id)),
+					fmt.Sprintf("%v: client %d sees %v, not %d", h, m.pid, m.members, count[s.group])
 			}
 		}
 	}
-	return ""
+	return nil, ""
 }
 
 // served says whether every client has heard the last message of every other one.
-func (c *Cluster) served() bool { return c.unserved() == "" }
+func (c *Cluster) served() bool {
+	_, why := c.unserved()
+	return why == ""
+}
 
-func (c *Cluster) unserved() string {
+func (c *Cluster) unserved() (nodes []uint32, why string) {
 	for _, h := range c.hosts {
 		if h.up() && h.proc.mapper != nil && !h.proc.mapper.idle() {
 			m := h.proc.mapper
-			return fmt.Sprintf("%v: the client of the map waits for %d answers and %d events", h, len(m.await), len(m.told))
+			return nodesOf(h), fmt.Sprintf("%v: the client of the map waits for %d answers and %d events", h, len(m.await), len(m.told))
 		}
 		for _, s := range h.slots {
 			m := s.cur
 			switch {
 			case m == nil || m.state != memberIn:
-				return fmt.Sprintf("%v: client of %s is no member any more", h, s.group)
+				return nodesOf(h), fmt.Sprintf("%v: client of %s is no member any more", h, s.group)
 			case !m.fin:
-				return fmt.Sprintf("%v: client %d has not sent its last message", h, m.pid)
+				return nodesOf(h), fmt.Sprintf("%v: client %d has not sent its last message", h, m.pid)
 			}
 			for _, o := range c.hosts {
 				for _, t := range o.slots {
 					if t.group == s.group && t.cur != nil && !m.fins[t.cur.incarnation] {
-						return fmt.Sprintf("%v: client %d has not heard the last message of %d:%d", h, m.pid, o.id, t.pid)
+						return nodesOf(h, o), fmt.Sprintf("%v: client %d has not heard the last message of %d:%d", h, m.pid, o.id, t.pid)
 					}
 				}
 			}
 		}
 	}
-	return ""
+	return nil, ""
 }
 
 func (c *Cluster) states() string {
@@ -506,11 +499,11 @@ func (c *Cluster) Judge() *Result {
 	slices.Sort(groups)
 	for _, g := range groups {
 		for _, v := range history.Check(c.histories[g], opt) {
-			c.violate(string(v.Property), "%s: %v", g, v)
+			c.blame(v.Nodes, string(v.Property), "%s: %v", g, v)
 		}
 	}
 	for _, v := range history.CheckLives(c.lives, opt) {
-		c.violate(string(v.Property), "rings: %v", v)
+		c.blame(v.Nodes, string(v.Property), "rings: %v", v)
 	}
 	c.judgeLives()
 	return &Result{
@@ -532,29 +525,34 @@ func (c *Cluster) judgeEnd() {
 	}
 	for g := range c.Plan.Groups {
 		group := fmt.Sprintf("group%d", g)
-		var want []history.Member
-		for _, h := range c.hosts {
-			for _, s := range h.slots {
-				if s.group == group && s.cur != nil && s.cur.state == memberIn {
-					want = append(want, s.cur.hist.ID)
-				}
-			}
-		}
-		history.SortMembers(want)
+		want := c.wanted(group)
 		for _, h := range c.hosts {
 			for _, s := range h.slots {
 				if m := s.cur; m != nil && s.group == group && m.state == memberIn && !slices.Equal(m.members, want) {
-					c.violate("ghost", "%v: client %d sees %v in %s, members are %v", h, m.pid, m.members, group, want)
+					c.blame(append(history.Differing(m.members, want), uint32(h.id)), "ghost", "%v: client %d sees %v in %s, members are %v", h, m.pid, m.members, group, want)
 				}
 			}
 			if h.proc == nil {
 				continue
 			}
 			if got := h.proc.membership(group); !slices.Equal(got, want) {
-				c.violate("ghost", "%v: the daemon lists %v in %s, members are %v", h, got, group, want)
+				c.blame(append(history.Differing(got, want), uint32(h.id)), "ghost", "%v: the daemon lists %v in %s, members are %v", h, got, group, want)
 			}
 		}
 	}
+}
+
+// wanted returns the clients that are in a group.
+func (c *Cluster) wanted(group string) (want []history.Member) {
+	for _, h := range c.hosts {
+		for _, s := range h.slots {
+			if s.group == group && s.cur != nil && s.cur.state == memberIn {
+				want = append(want, s.cur.hist.ID)
+			}
+		}
+	}
+	history.SortMembers(want)
+	return want
 }
 
 // once is a client that makes one request.

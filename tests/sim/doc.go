@@ -44,8 +44,8 @@
 // synchronises, with C nodes or ours. Decoding is tested in wire and ipcmsg.
 //
 // Nodes in Plan.CRules follow the C daemon where its rules decide otherwise, in
-// srp, pg, cpg and votequorum (their CRules). Simulation shows which promises that breaks; cluster.go
-// lists them, with the reasons, at brokenByC:
+// srp, pg, cpg and votequorum (their CRules). Simulation shows which promises that breaks; excuse.go
+// excuses a violation only where such a node can have caused it:
 //
 //   - What is in the transitional queue when a synchronisation ends stays there
 //     until the next change (TestWhatSynchronisationLeaves; in random plans about

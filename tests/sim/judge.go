@@ -5,6 +5,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,9 +47,11 @@ func (p *Plan) rules() history.QuorumRules {
 		Nodes: p.Nodes, Removed: removes, WaitForAll: p.WaitForAll, TwoNode: p.TwoNode || removes && p.Nodes == 3,
 		AllowDownscale: p.Expected > 0, Expected: p.Expected,
 		LastManStanding: time.Duration(p.LastManStandingMs) * time.Millisecond,
+		FastestClock:    slices.Max(p.Rates),
 		// 3.1 switches the tie breaker off for an odd number of votes.
 		AutoTieBreaker: p.AutoTieBreaker && p.Nodes%2 == 0,
 		Stale:          p.staleBound(),
+		Silence:        time.Duration(p.SilenceMs) * time.Millisecond,
 	}
 }
 
@@ -108,7 +111,7 @@ func (c *Cluster) judgeLives() {
 		history.CheckHealing(c.lives, history.Healing{From: c.micros(c.healed), Bound: int64(c.bound() / time.Microsecond)}),
 	} {
 		for _, v := range vs {
-			c.violate(string(v.Property), "rings: %v", v)
+			c.blame(v.Nodes, string(v.Property), "rings: %v", v)
 		}
 	}
 	for _, m := range c.mappers {

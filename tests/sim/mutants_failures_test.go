@@ -1,11 +1,17 @@
 package sim
 
 const (
-	fileEars    = "totem/earshot/table.go"
-	fileGraph   = "totem/earshot/graph.go"
-	fileSettle  = "totem/srp/settle.go"
-	fileSilence = "totem/srp/silence.go"
-	fileHearing = "totem/wire/hearing.go"
+	fileEars       = "totem/earshot/table.go"
+	fileGraph      = "totem/earshot/graph.go"
+	fileDetection  = "totem/srp/detection.go"
+	fileClique     = "totem/internal/detector/clique.go"
+	fileHoldDown   = "totem/internal/detector/holddown.go"
+	fileSuspicion  = "totem/internal/detector/suspicion.go"
+	fileMembership = "totem/srp/membership.go"
+	fileOrdering   = "totem/srp/ordering.go"
+	fileOldRing    = "totem/srp/oldring.go"
+	fileRelay      = "knet/relay.go"
+	fileHearing    = "totem/wire/hearing.go"
 )
 
 // failureMutants break what is known of dead and unheard nodes: who hears whom, the sets that follow, the last word of a dead daemon,
@@ -24,29 +30,31 @@ var failureMutants = []codeMutant{
 	{name: "a ring gives way to another one of its size", file: fileGraph, by: "TestFailuresOfAnotherRing", edits: []edit{
 		{"len(set) >= len(best) {", "len(set) >= len(best) && !MUTANT {"}}},
 
-	{name: "who is kept apart is not refused", file: fileSettle, by: "TestPartialNetworksSettle", edits: []edit{
-		{"ring totem.RingID) bool {\n", "ring totem.RingID) bool {\n	if MUTANT {\n		return false\n	}\n"}}},
-	{name: "who comes back refuses nobody", file: fileSettle, by: "TestPauseInAPartialNetwork", edits: []edit{
-		{"	return m.follows(from)\n", "	return !MUTANT && m.follows(from)\n"}}},
-	{name: "a ring gives way in vain each time", file: fileSettle, by: "TestRestartInAPartialNetwork", edits: []edit{
-		{"	return !m.cfg.CRules && m.vain > 0 &&", "	return !MUTANT && !m.cfg.CRules && m.vain > 0 &&"}}},
+	{name: "an excluded node is not refused", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
+		{"on totem.RingID) bool {\n", "on totem.RingID) bool {\n	if MUTANT {\n		return false\n	}\n"}}},
+	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{
+		{"bool { return slices.Contains(d.holdDown.held, id) }", "bool { return !MUTANT && slices.Contains(d.holdDown.held, id) }"}}},
+	{name: "hold-down ends before the matrix converges", file: fileHoldDown, in: "totem/internal/detector", by: "TestHoldDown", edits: []edit{
+		{"	if now.Sub(d.holdDown.since) >=", "	if MUTANT || now.Sub(d.holdDown.since) >="}}},
+	{name: "an acknowledgement does not end the hold-down", file: fileGather, by: "TestSendOnlyCNode", edits: []edit{
+		{"	case p.includes(m.id):", "	case !MUTANT && p.includes(m.id):"}}},
 	{name: "who is never seen is never missed", file: fileEars, by: "TestDeafNewcomer", edits: []edit{
 		{"(!n.unseen || t.settled(now))", "(!n.unseen || !MUTANT && t.settled(now))"}}},
 	{name: "a commit token that a member declines is waited for", file: fileGather, in: "totem/srp", by: "TestMemberHearsOfAnotherOneAfterItAgreed", edits: []edit{
-		{"	return m.state == Commit &&", "	return !MUTANT && m.state == Commit &&"}}},
+		{"declines := m.state == Commit &&", "declines := !MUTANT && m.state == Commit &&"}}},
 	{name: "who is kept apart has not failed", file: fileGather, by: "TestPartialNetworksSettle", edits: []edit{
-		{"	m.failed.addAll(m.apart.Shut)\n", "	if !MUTANT {\n		m.failed.addAll(m.apart.Shut)\n	}\n"}}},
-	{name: "the first word of a missing path counts", file: fileSettle, by: "TestShortPauseWhileANodeComes", edits: []edit{
-		{"	if len(a.Shut) > 0 && m.now", "	if !MUTANT && len(a.Shut) > 0 && m.now"}}},
-	{name: "nodes on a ring do not call", file: fileSettle, by: "TestPartialNetworksSettle", edits: []edit{
-		{"	case m.ears.Needed(m.now, m.memb):", "	case !MUTANT && m.ears.Needed(m.now, m.memb):"}}},
-	{name: "who has died is let in", file: fileSettle, in: "totem/srp", by: "TestOnlyLiveNodesAreInvited", edits: []edit{
-		{" && m.ears.Calls(m.now, id) && !m.keeps() {", " && (MUTANT || m.ears.Calls(m.now, id) && !m.keeps()) {"}}},
-	{name: "who is heard again stays apart", file: fileSettle, by: "TestPartialNetworkHealsInParts", edits: []edit{
-		{"		if !m.memb.has(id)", "		if !MUTANT && !m.memb.has(id)"}}},
+		{"	m.failed.addAll(excluded)\n", "	if !MUTANT {\n		m.failed.addAll(excluded)\n	}\n"}}},
+	{name: "the first report of a missing path counts", file: fileClique, in: "totem/internal/detector", by: "TestExclusionIsDelayed", edits: []edit{
+		{"	if len(a.Shut) == 0 ||", "	if MUTANT || len(a.Shut) == 0 ||"}}},
+	{name: "members send no heartbeats", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
+		{"	case d.matrix.Needed(", "	case !MUTANT && d.matrix.Needed("}}},
+	{name: "a dead node is invited", file: fileClique, in: "totem/internal/detector", by: "TestOnlyLiveNodesAreInvited", edits: []edit{
+		{" && d.matrix.Calls(now, id)", " && (MUTANT || d.matrix.Calls(now, id))"}}},
+	{name: "a reachable node stays excluded", file: fileClique, by: "TestPartialNetworkHealsInParts", edits: []edit{
+		{"		if !ring.has(id)", "		if !MUTANT && !ring.has(id)"}}},
 
-	{name: "who is only named by others is not missed", file: "totem/srp/gather.go", by: "TestNewNodeIsNotListedEverywhere", edits: []edit{
-		{"			m.ears.Learn(id)", "			if MUTANT {\n				continue\n			}\n			m.ears.Learn(id)"}}},
+	{name: "who is only named by others is not missed", file: fileGather, by: "TestNewNodeIsNotListedEverywhere", edits: []edit{
+		{"		if !p.failed.has(id) {", "		if !MUTANT && !p.failed.has(id) {"}}},
 	{name: "strangers in the multicast group are heard", file: "totem/transport/udp/udp.go", seeds: 10, plan: "administered", edits: []edit{
 		{"from != t.Local() && t.Listed(from)", "from != t.Local() && (MUTANT || t.Listed(from))"}}},
 
@@ -55,14 +63,25 @@ var failureMutants = []codeMutant{
 	{name: "the guardian speaks after an orderly stop", file: "totem/driver/driver.go", by: "TestGuardianTellsADeath", edits: []edit{
 		{"	d.cfg.Transport.Bequeath(nil)\n", "	if !MUTANT {\n		d.cfg.Transport.Bequeath(nil)\n	}\n"}}},
 
-	{name: "silence is not looked for before the token is lost", file: fileSilence, by: "TestPowerCut", edits: []edit{
-		{"	if m.state != Operational || m.cfg.CRules {", "	if MUTANT || m.state != Operational || m.cfg.CRules {"}}},
-	{name: "the silent have to wait for consensus", file: fileSilence, by: "TestPowerCut", edits: []edit{
-		{"	if len(dead) == 0 {", "	if len(dead) == 0 || MUTANT {"}}},
-	{name: "a short silence is enough", file: fileSilence, by: "TestShortPauseWhileANodeComes", edits: []edit{
-		{"	if m.tokenAt.Add(m.cfg.Hold) > since {", "	if m.tokenAt.Add(m.cfg.Hold) > since && !MUTANT {"}}},
-	{name: "the time that the token may be held is silence", file: fileSilence, by: "TestShortPauseWhileANodeComes", edits: []edit{
-		{"	since := m.now.Add(-m.cfg.Silence)\n", "	since := m.now.Add(-m.cfg.Silence)\n	if MUTANT {\n		since = since.Add(m.cfg.Hold)\n	}\n"}}},
-	{name: "silence for one node is enough", file: fileEars, by: "TestPartialNetworksSettle", edits: []edit{
-		{"t.fresh(now, o.said) && !slices.Contains(o.deaf, id) })\n}\n\n// Apart is", "!MUTANT && t.fresh(now, o.said) && !slices.Contains(o.deaf, id) })\n}\n\n// Apart is"}}},
+	{name: "the token is held for longer than silence_timeout allows", file: fileSuspicion, by: "TestSilenceTimeoutLeavesAnIdleRingAlone", edits: []edit{
+		{"	if !s.Enabled() {\n		return configured", "	if MUTANT || !s.Enabled() {\n		return configured"}}},
+	{name: "the silent have to wait for consensus", file: fileDetection, by: "TestSimultaneousFailures", edits: []edit{
+		{"	if len(v.Failed) > 0 {", "	if len(v.Failed) > 0 && !MUTANT {"}}},
+	{name: "a short silence is enough", file: fileSuspicion, by: "TestShortPause", edits: []edit{
+		{"if reached(s.silentSince(p).Add(s.timeout)) &&", "if (MUTANT || reached(s.silentSince(p).Add(s.timeout))) &&"}}},
+	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
+		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
+	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{
+		{"|| now.Sub(s.checkAt) >", "|| !MUTANT && now.Sub(s.checkAt) >"}}},
+	{name: "C nodes in COMMIT are accused", file: fileSuspicion, by: "TestSlowCommitAmongCNodes", edits: []edit{
+		{"|| committing &&", "|| !MUTANT && committing &&"}}},
+	{name: "an isolated node keeps its quorum to the end", file: fileRemaining, by: "TestMinorityLosesQuorumFirst", edits: []edit{
+		{"&& !lost.has(id) &&", "&& (MUTANT || !lost.has(id)) &&"}}},
+
+	{name: "multicasts are not relayed", file: fileRelay, in: "knet", by: "TestRelay", edits: []edit{
+		{"m.To == 0 || m.To == n.ID", "m.To == 0 && !MUTANT || m.To == n.ID"}}},
+	{name: "a relay waits for the ping timeout", file: fileRelay, by: "TestRelayMasksPartialPartitions", edits: []edit{
+		{"		case !l.live.Up() ||", "		case MUTANT || !l.live.Up() ||"}}},
+	{name: "a lost TOKEN_HOLD_CANCEL is not repeated", file: fileHold, by: "TestShortOutage", edits: []edit{
+		{"	m.sendHoldCancel(!m.cancelRepeated)\n", "	if !MUTANT {\n		m.sendHoldCancel(!m.cancelRepeated)\n	}\n"}}},
 }

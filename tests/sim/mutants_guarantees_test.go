@@ -18,9 +18,9 @@ var guaranteeMutants = []codeMutant{
 	{name: "transitional configuration comes after its messages", file: fileOperational, seeds: 20, plan: "gaps", edits: []edit{
 		{"	joined.setMinus(m.newMemb, m.trans)\n", "	joined.setMinus(m.newMemb, m.trans)\n	if MUTANT {\n		m.deliverBehindGaps(m.oldHigh)\n	}\n"}}},
 	{name: "transitional set holds the node alone", file: fileRecovery, seeds: 20, edits: []edit{
-		{"		m.trans = append(m.trans, id)\n", "		if MUTANT && id != m.id {\n			continue\n		}\n		m.trans = append(m.trans, id)\n"}}},
-	{name: "recovery ends before all have everything", file: fileRecovery, by: "TestRecoveryWaitsForTheSlowest", edits: []edit{
-		{"	if m.retransFlgCount >= 3 && m.installSeq.LTE(t.ARU) {\n", "	if m.retransFlgCount >= 3 && (MUTANT || m.installSeq.LTE(t.ARU)) {\n"}}},
+		{"	m.installSeq, m.recoveryVisits =", "	if MUTANT {\n		m.trans.set(nodeSet{m.id})\n	}\n	m.installSeq, m.recoveryVisits ="}}},
+	{name: "recovery ends before all have everything", file: fileOldRing, by: "TestRecoveryWaitsForTheSlowest", edits: []edit{
+		{"	if r.retransFlgCount >= 3 && r.installSeq.LTE(t.ARU) {\n", "	if r.retransFlgCount >= 3 && (MUTANT || r.installSeq.LTE(t.ARU)) {\n"}}},
 	{name: "recovered messages of other rings are taken", file: fileOperational, seeds: 60, slow: true, plan: "gaps", edits: []edit{
 		{"if in.Ring != m.oldRing || in.Encapsulated", "if in.Ring != m.oldRing && !MUTANT || in.Encapsulated"}}},
 	{name: "commit token is sent before the ring id is stored", file: fileCommit, seeds: 20, edits: []edit{
@@ -28,8 +28,8 @@ var guaranteeMutants = []codeMutant{
 			"	if MUTANT {\n		m.sendCommitToken()\n	}\n	m.emit(Output{Kind: StoreRing, Seq: m.ring.Seq})\n	if !MUTANT {\n		m.sendCommitToken()\n	}\n"}}},
 	{name: "number of a new ring is the own one plus 4", file: fileCommit, by: "TestNumberOfAnotherNode", edits: []edit{
 		{"	c.RetransFlg = 0\n", "	if MUTANT {\n		c.Ring.Seq = m.ring.Seq + 4\n	}\n	c.RetransFlg = 0\n"}}},
-	{name: "failures are believed of other rings", file: fileGather, in: "totem/srp", by: "TestHearsay", edits: []edit{
-		{"	} else if m.memb.has(j.SystemFrom) {\n", "	} else if MUTANT || m.memb.has(j.SystemFrom) {\n"}}},
+	{name: "failures are believed of other rings", file: fileMembership, in: "totem/srp", by: "TestHearsay", edits: []edit{
+		{"	} else if s.memb.has(p.from) {\n", "	} else if MUTANT || s.memb.has(p.from) {\n"}}},
 
 	{name: "ordinary message cut by a ring change is not sent again", file: filePGSend, seeds: 20, plan: "cuts", edits: []edit{
 		{"	if on && !p.cfg.CRules {\n", "	if on && !p.cfg.CRules && !MUTANT {\n"}}},

@@ -21,45 +21,45 @@ var srpMutants = []codeMutant{
 		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
 		{"	m.resendToken()\n	m.startRetransmit()\n", "	if !MUTANT {\n		m.resendToken()\n	}\n	m.startRetransmit()\n"}}},
-	{name: "aru of the token is its last number", file: fileToken, seeds: 20, edits: []edit{
-		{"		t.ARU = m.aru\n", "		t.ARU = m.aru\n		if MUTANT {\n			t.ARU = t.Seq\n		}\n"}}},
-	{name: "aru of the token is not lowered", file: fileToken, seeds: 400, slow: true, edits: []edit{
-		{"if m.aru.LT(t.ARU) || t.ARUAddr == m.id", "if !MUTANT && m.aru.LT(t.ARU) || t.ARUAddr == m.id"}}},
+	{name: "aru of the token is its last number", file: fileOrdering, seeds: 20, edits: []edit{
+		{"		t.ARU = o.aru\n", "		t.ARU = o.aru\n		if MUTANT {\n			t.ARU = t.Seq\n		}\n"}}},
+	{name: "aru of the token is not lowered", file: fileOrdering, seeds: 400, slow: true, edits: []edit{
+		{"if o.aru.LT(t.ARU) || t.ARUAddr == self", "if !MUTANT && o.aru.LT(t.ARU) || t.ARUAddr == self"}}},
 	{name: "duplicate tokens are accepted", file: fileToken, seeds: 20, slow: true, edits: []edit{
 		{"if t.TokenSeq.LTE(m.tokenSeq) {", "if !MUTANT && t.TokenSeq.LTE(m.tokenSeq) {"}}},
 	{name: "no flow control", file: "totem/srp/flowcontrol.go", seeds: 60, edits: []edit{
 		{"	f.cbl = backlog\n", "	f.cbl = backlog\n	if MUTANT {\n		return backlog\n	}\n"}}},
-	{name: "messages are freed before all have them", file: fileDeliver, seeds: 20, edits: []edit{
-		{"	to := seq.Min(seq.Min(tokenARU, m.lastARU), m.delivered)\n", "	to := seq.Min(seq.Min(tokenARU, m.lastARU), m.delivered)\n	if MUTANT {\n		to = m.delivered\n	}\n"}}},
+	{name: "messages are freed before all have them", file: fileOrdering, seeds: 20, edits: []edit{
+		{"	to := seq.Min(seq.Min(tokenARU, o.lastARU), o.delivered)\n", "	to := seq.Min(seq.Min(tokenARU, o.lastARU), o.delivered)\n	if MUTANT {\n		to = o.delivered\n	}\n"}}},
 	{name: "messages of other rings do not lead to a merge", file: fileDeliver, by: "TestBusyRingsMerge", slow: true, edits: []edit{
 		{"	m.meet(from, ReasonForeignOperational, ReasonForeignGather)\n", "	if !MUTANT {\n		m.meet(from, ReasonForeignOperational, ReasonForeignGather)\n	}\n"}}},
 	{name: "merge detect off", file: fileHold, by: "TestSilentRingsMerge", edits: []edit{
 		{"	m.emit(Output{Kind: Multicast, Loop: true, Frame", "	if MUTANT {\n		return\n	}\n	m.emit(Output{Kind: Multicast, Loop: true, Frame"}}},
 
-	{name: "who answers is declared failed", file: fileGather, by: "TestOnlyTheDeadLeave", edits: []edit{
-		{"	m.failed.addAll(m.scratch)\n", "	if MUTANT {\n		m.scratch.setMinus(m.proc, nodeSet{m.id})\n	}\n	m.failed.addAll(m.scratch)\n"}}},
-	{name: "consensus is never reached", file: fileGather, seeds: 20, edits: []edit{
-		{"		if !m.failed.has(id) && !m.consensus.has(id) {", "		if MUTANT || !m.failed.has(id) && !m.consensus.has(id) {"}}},
-	{name: "who declares this node failed is not failed", file: fileGather, seeds: 100, slow: true, edits: []edit{
-		{"	if m.in.fails.has(m.id) {\n", "	if m.in.fails.has(m.id) && !MUTANT {\n"}}},
+	{name: "who answers is declared failed", file: fileMembership, by: "TestOnlyTheDeadLeave", edits: []edit{
+		{"	s.failed.addAll(dissenters)\n", "	if MUTANT {\n		dissenters.setMinus(s.proc, s.consensus[:1])\n	}\n	s.failed.addAll(dissenters)\n"}}},
+	{name: "consensus is never reached", file: fileMembership, seeds: 20, edits: []edit{
+		{"		if !s.failed.has(id) && !s.consensus.has(id) {", "		if MUTANT || !s.failed.has(id) && !s.consensus.has(id) {"}}},
+	{name: "who declares this node failed is not failed", file: fileMembership, seeds: 100, slow: true, edits: []edit{
+		{"	if p.failed.has(self) {\n", "	if p.failed.has(self) && !MUTANT {\n"}}},
 	{name: "the failed are on the commit token", file: fileGather, seeds: 20, edits: []edit{
 		{"	m.scratch.setMinus(m.proc, m.failed)\n", "	m.scratch.setMinus(m.proc, m.failed)\n	if MUTANT {\n		m.scratch.set(m.proc)\n	}\n"}}},
 	{name: "leave is not sent", file: fileGather, by: "TestLeaveIsHeard", edits: []edit{
-		{"	m.emit(Output{Kind: Multicast, Frame: m.control[from:len(m.control):len(m.control)]})\n", "	if !MUTANT {\n		m.emit(Output{Kind: Multicast, Frame: m.control[from:len(m.control):len(m.control)]})\n	}\n"}}},
+		{"	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})\n", "	if !MUTANT {\n		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})\n	}\n"}}},
 
 	{name: "members on another ring are counted on", file: fileRemaining, in: "totem/srp", by: "TestRemaining", edits: []edit{
-		{"	m.elsewhere.add(from)\n	m.otherRing", "	if MUTANT {\n		return\n	}\n	m.elsewhere.add(from)\n	m.otherRing"}}},
+		{"	f.elsewhere.add(from)\n", "	if MUTANT {\n		return\n	}\n	f.elsewhere.add(from)\n"}}},
 	{name: "ring numbers have an end", file: fileGather, by: "TestForgedRingNumber", edits: []edit{
 		{"return int64(a-b) > 0 }", "\n	if MUTANT {\n		return a > b\n	}\n	return int64(a-b) > 0\n}"}}},
 
-	{name: "who has less is not helped", file: fileCommit, seeds: 100, slow: true, edits: []edit{
+	{name: "who has less is not helped", file: fileOldRing, seeds: 100, slow: true, edits: []edit{
 		{"seen[i].ARU.LT(high) {", "seen[i].ARU.LT(high) && !MUTANT {"}}},
 	{name: "nothing is recovered", file: fileRecovery, seeds: 30, edits: []edit{
 		{"		if it := m.recoverable(s); it != nil {", "		if it := m.recoverable(s); it != nil && !MUTANT {"}}},
 	{name: "only what the node itself lacks is recovered", file: fileRecovery, seeds: 60, slow: true, edits: []edit{
 		{"		m.originateFrom(low)\n", "		if MUTANT {\n			low = m.oldARU\n		}\n		m.originateFrom(low)\n"}}},
-	{name: "transitional set holds all members", file: fileRecovery, seeds: 20, edits: []edit{
-		{"if e.Ring != m.oldRing || !m.memb.has(id) {", "if !MUTANT && (e.Ring != m.oldRing || !m.memb.has(id)) {"}}},
+	{name: "transitional set holds all members", file: fileOldRing, seeds: 20, edits: []edit{
+		{"if e.Ring != r.oldRing || !oldMembers.has(id) {", "if !MUTANT && (e.Ring != r.oldRing || !oldMembers.has(id)) {"}}},
 	{name: "a message that others recover counts twice", file: fileRecovery, seeds: 100, slow: true, edits: []edit{
 		{"		it.recovered = true\n		m.retrans.count--\n", "		it.recovered = true\n		m.retrans.count--\n		if MUTANT && m.retrans.count > 0 {\n			m.retrans.count--\n		}\n"}}},
 
@@ -70,8 +70,8 @@ var srpMutants = []codeMutant{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
 	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 100, slow: true, edits: []edit{
 		{"	m.deliverBehindGaps(m.oldHigh)\n", "	if !MUTANT {\n		m.deliverBehindGaps(m.oldHigh)\n	}\n"}}},
-	{name: "joined and left change places", file: fileOperational, seeds: 20, edits: []edit{
-		{"	m.setRetransFlg = false\n\n", "	m.setRetransFlg = false\n	if MUTANT {\n		left, joined = joined, left\n	}\n\n"}}},
+	{name: "nodes that left are said to join", file: fileOperational, seeds: 20, edits: []edit{
+		{"	m.waitingTransAck = true\n", "	m.waitingTransAck = true\n	if MUTANT {\n		joined = left\n	}\n"}}},
 
 	{name: "numbers do not wrap around", file: "totem/seq/seq.go", seeds: 30, edits: []edit{
 		{"	if a.n > rolloverPoint || b.n > rolloverPoint {", "	if !MUTANT && (a.n > rolloverPoint || b.n > rolloverPoint) {"}}},

@@ -96,6 +96,12 @@ func NewPartialPlan(seed uint64) Plan {
 			p.Story = append(p.Story, f)
 		}
 	}
+	if r.IntN(3) == 0 {
+		p.Transport, p.Links = "knet", 1 // relays
+	}
+	if r.IntN(4) == 0 {
+		p.SilenceMs = pick(r, 1000, 2000)
+	}
 	return p
 }
 

@@ -188,16 +188,6 @@ func NewPlan(seed uint64) Plan {
 	}
 	if r.IntN(6) == 0 {
 		p.SilenceMs = pick(r, 1000, 1000, 2000, 4000)
-		// An idle token is kept for longer where the token timeout is longer. Others would take that for silence (seed 1003561 with
-		// replaced daemons).
-		for i := range p.TokenMs {
-			p.TokenMs[i] = slices.Max(p.TokenMs)
-		}
-		for i, own := range p.Own {
-			p.Own[i] = strings.Join(slices.DeleteFunc(strings.Split(own, "; "), func(s string) bool {
-				return strings.HasPrefix(s, "token_retransmits") // this time depends on it, too
-			}), "; ")
-		}
 	}
 	return p
 }

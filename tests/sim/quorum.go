@@ -47,7 +47,8 @@ func (w *watcher) event(msg []byte) {
 			slices.Sort(e.View)
 			w.last, w.seen, w.at = e, true, w.p.c.world.Now()
 			w.p.c.log(w.p.h, "quorum", "%v %d.%x %v", e.Quorate, e.RingID.NodeID, e.RingID.Seq, e.View)
-			w.record(history.Step{Kind: history.LifeQuorum, Ring: ringOf(e.RingID), Nodes: e.View, Quorate: e.Quorate})
+			noToken := w.p.node.Driver().Stats().SRP.TimeSinceTokenLastReceived
+			w.record(history.Step{Kind: history.LifeQuorum, Ring: ringOf(e.RingID), Nodes: e.View, Quorate: e.Quorate, NoToken: noToken})
 		}
 	case h.ID == ipcmsg.QuorumEventV1NodeList:
 		var e ipcmsg.QuorumV1NodeListEvent

@@ -24,18 +24,20 @@ func TestPowerCut(t *testing.T) {
 		c                []int // nodes that follow the C daemon
 	}{
 		{3, 0, 7 * time.Second, 9 * time.Second, nil},
-		{3, 1000, 1500 * time.Millisecond, 2700 * time.Millisecond, nil},
+		{3, 1000, time.Second, 1300 * time.Millisecond, nil},
+		{16, 1000, time.Second, 1400 * time.Millisecond, nil},
+		{32, 1000, time.Second, 1500 * time.Millisecond, nil},
 		{3, 3000, 3 * time.Second, 3900 * time.Millisecond, nil},
 		{8, 0, 13 * time.Second, 17 * time.Second, nil},
-		{8, 3000, 3 * time.Second, 4500 * time.Millisecond, nil},
-		{8, 3000, 3 * time.Second, 5500 * time.Millisecond, []int{1, 2, 3, 5, 6, 7, 8}},
+		{8, 3000, 3 * time.Second, 4000 * time.Millisecond, nil},
+		{8, 3000, 3 * time.Second, 4300 * time.Millisecond, []int{1, 2, 3, 5, 6, 7, 8}},
 	} {
 		t.Run(fmt.Sprintf("%d nodes, %d of C/%d ms", cut.nodes, len(cut.c), cut.silenceMs), func(t *testing.T) {
 			p := patient(cut.nodes, cut.silenceMs)
 			p.CRules = cut.c
 			scenario(t, p, func(c *Cluster) {
 				for _, h := range c.hosts {
-					if len(cut.c) > 0 && !h.cRules {
+					if len(cut.c) > 0 && !h.cRules || h.id > 3 && int(h.id) < cut.nodes && cut.nodes > 8 {
 						continue
 					}
 					c.run(time.Duration(h.id) * 100 * time.Millisecond)

@@ -9,7 +9,7 @@
 //  3. So all of them know who hears whom. Each computes the largest set in which all hear all, then the largest of the rest, and so on.
 //     Of equal ones that counts which comes from one ring, so that a ring does not give way to another one of its size. If there is
 //     none, or more than one, the lowest numbers count.
-//  4. Each forms a ring with its own set and refuses the others (package srp).
+//  4. Each forms a ring with its own set and refuses the others (package detector).
 //  5. They go on calling. When all hear each other again the sets become one.
 //
 // Nothing is decided on what is not known for a whole window: two parts of a cluster that find each other again merge at once. A node

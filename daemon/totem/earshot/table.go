@@ -177,7 +177,7 @@ func (t *Table) settled(now clock.Instant) bool { return now.Sub(t.calling) >= 2
 // Needed reports whether the nodes of a ring must go on calling: one of them hears somebody else.
 func (t *Table) Needed(now clock.Instant, ring []totem.NodeID) bool {
 	return t.strangers(now, ring) ||
-		slices.ContainsFunc(t.nodes, func(n node) bool { return n.strange && t.fresh(now, n.said) && slices.Contains(ring, n.id) })
+		slices.ContainsFunc(t.nodes, func(n node) bool { return n.strange && n.onRing && t.fresh(now, n.said) && slices.Contains(ring, n.id) })
 }
 
 // strangers reports whether a node is alive that is not on the ring.

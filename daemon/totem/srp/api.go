@@ -71,6 +71,8 @@ type Config struct {
 	// CRules makes the machine follow 3.1 where that decides otherwise: which JOINs are believed and answered, who sends what in
 	// a recovery and when it is over, what a full window allows, duplicates of the token. For tests of rings of both.
 	CRules bool
+	// omitted turns single rules off. For tests.
+	omitted rule
 	// Buggify, optional, says at a named place whether to take a rare path without need. For tests.
 	Buggify func(place string) bool
 }

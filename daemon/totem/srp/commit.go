@@ -8,9 +8,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// maxTried is how many rings that failed to form are kept in mind.
-const maxTried = 32
-
 // createCommitToken makes the commit token of a new ring with the given members.
 func (m *Machine) createCommitToken(members nodeSet) {
 	m.log.Debugf("Creating commit token because I am the rep.")
@@ -84,14 +81,11 @@ func (m *Machine) enterCommit() {
 	c := &m.commit
 	n := len(c.Addrs)
 	m.newMemb.set(c.Addrs)
-	m.fillCommitEntry(c)
+	m.fillCommitEntry(m.delivered)
 	m.heardCommit()
 	m.target = c.Addrs[c.MembIndex%n]
 	m.ring = c.Ring
-	if len(m.tried) == maxTried {
-		m.tried = slices.Delete(m.tried, 0, 1)
-	}
-	m.tried = append(m.tried, m.ring)
+	m.forecast.committed(m.ring)
 	m.seqMax = m.ring.Seq
 	// A ring id must be stored before anybody can have seen it, or a restart could use it again.
 	m.emit(Output{Kind: StoreRing, Seq: m.ring.Seq})
@@ -99,42 +93,13 @@ func (m *Machine) enterCommit() {
 	for _, t := range []timer{timerJoin, timerSendJoin, timerConsensus} {
 		m.timers.stop(t)
 	}
-	if !m.cfg.CRules {
-		m.start(timerCall, m.callInterval())
-	}
 	m.log.Debugf("entering COMMIT state.")
 	m.state = Commit
 	m.startToken()
 	m.stats.CommitEntered++
 	m.stats.ContinuousGather = 0
-	m.flow, m.pace, m.lastVisit = flowControl{}, pace{}, 0
+	m.flowState = flowState{}
 	m.congestion().NewRing()
-	m.first = tokenFirst{able: m.first.able[:0]}
-}
-
-// fillCommitEntry fills this node's entry. received_flg says that nothing has to be recovered for this node: it has no gap, and
-// no member of its old ring seen so far has more.
-func (m *Machine) fillCommitEntry(c *wire.CommitToken) {
-	own := &c.Members[c.MembIndex]
-	m.receivedFlg = m.oldARU == m.oldHigh
-	*own = wire.CommitMember{Ring: m.oldRing, ARU: m.oldARU, HighDelivered: m.delivered}
-	if m.receivedFlg {
-		own.ReceivedFlg = 1
-	}
-	seen := c.Members[:c.MembIndex+1]
-	high := own.ARU
-	for i := range seen {
-		if seen[i].Ring == own.Ring {
-			high = seq.Max(high, seen[i].ARU)
-		}
-	}
-	for i := range seen {
-		if seen[i].Ring == own.Ring && seen[i].ARU.LT(high) {
-			seen[i].ReceivedFlg = 0
-		}
-	}
-	m.receivedFlg = own.ReceivedFlg != 0
-	c.MembIndex++
 }
 
 // sendCommitToken sends m.commit to the next member.
@@ -146,6 +111,6 @@ func (m *Machine) sendCommitToken() {
 	m.stats.MembCommitTokenTx++
 	from := len(m.control)
 	m.control = c.Append(m.control)
-	m.sendToken(m.control[from:len(m.control):len(m.control)], true)
+	m.sendToken(m.controlFrom(from), true)
 	m.startRetransmit()
 }

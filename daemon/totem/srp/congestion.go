@@ -56,7 +56,7 @@ func (m *Machine) tokenTimeout() time.Duration {
 		d = min(d, m.heartbeat)
 	}
 	if m.cfg.Silence > 0 {
-		d = min(d, m.cfg.Hold+m.cfg.TokenRetransmit) // the lower bound of the silence timer
+		d = min(d, m.cfg.Silence/2) // nodes that send no heartbeats are asked for a JOIN soon after
 	}
 	return d
 }

@@ -22,7 +22,7 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 		if !in.Encapsulated {
 			m.heardOn(in.Ring, in.SystemFrom)
 		}
-		if !m.refuses(in.SystemFrom, in.Ring) {
+		if m.admits(in.SystemFrom, in.Ring) {
 			m.foreignMcast(in.SystemFrom)
 		}
 		return
@@ -70,14 +70,6 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 	}
 }
 
-// membersOnRing is who may send on m.ring: from RECOVERY on the new members, before m.memb follows.
-func (m *Machine) membersOnRing() nodeSet {
-	if m.state == Commit || m.state == Recovery {
-		return m.newMemb
-	}
-	return m.memb
-}
-
 // sentBy says whether a message is from one of these. Services keep something of each sender, from a piece of a message to
 // keys of the map, which would have no bound if any number could be one.
 func (m *Machine) sentBy(in *wire.Mcast, members nodeSet) bool {
@@ -113,7 +105,7 @@ func (m *Machine) foreignMcast(from totem.NodeID) {
 // formed meets it again when it is operational.
 func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
 	switch {
-	case m.state == Operational && !m.keeps():
+	case m.state == Operational:
 		m.proc.add(from)
 		m.enterGather(operational)
 	case m.state == Gather && !m.proc.has(from):
@@ -122,23 +114,11 @@ func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
 	}
 }
 
-// updateARU advances aru over what has been received without a gap. There is no limit to the distance.
-func (m *Machine) updateARU(q *sortQueue) {
-	for m.aru != m.high && q.get(m.aru.Next()) != nil {
-		m.aru = m.aru.Next()
-	}
-}
-
 // deliver hands up what can be delivered in agreed order: everything before the first gap.
 func (m *Machine) deliver() { m.deliverTo(m.high) }
 
 func (m *Machine) deliverTo(end seq.Num) {
-	for m.delivered != end {
-		it := m.regular.get(m.delivered.Next())
-		if it == nil {
-			return
-		}
-		m.delivered = m.delivered.Next()
+	for it := m.nextInOrder(end); it != nil; it = m.nextInOrder(end) {
 		m.deliverItem(it)
 	}
 }
@@ -157,15 +137,4 @@ func (m *Machine) deliverBehindGaps(end seq.Num) {
 func (m *Machine) deliverItem(it *item) {
 	m.stats.Delivered++
 	m.emit(Output{Kind: Deliver, From: it.source, Foreign: it.foreign, Frame: it.frame[wire.McastHeaderLen:]})
-}
-
-// releaseDelivered frees messages that everybody has: those that the aru of two tokens in a row has passed, and that have been
-// delivered here.
-func (m *Machine) releaseDelivered(tokenARU seq.Num) {
-	to := seq.Min(seq.Min(tokenARU, m.lastARU), m.delivered)
-	if to.LT(m.lastReleased) || to == m.lastReleased {
-		return
-	}
-	m.regular.release(to)
-	m.lastReleased = to
 }

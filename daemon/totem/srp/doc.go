@@ -10,7 +10,8 @@
 //	Source <-- frames -- Machine -- Outputs --> Unicast Multicast Deliver ConfigurationChange StoreRing ...
 //
 // Only the owner goroutine calls a [Machine]; the driver does, and executes the outputs after each call. The state
-// diagram is above the table of handlers in dispatch.go. Files are named after states and mechanisms of the paper.
+// diagram is above the table of handlers in dispatch.go. Files are named after states and mechanisms of the paper;
+// docs/membership.md lists those, and the failure detector that advises them.
 //
 // It answers to Amir, Moser, Melliar-Smith, Agarwal, Ciarfella, "The Totem Single-Ring Ordering and Membership
 // Protocol", ACM TOCS 13(4), 1995; to "Extended Virtual Synchrony", 1994; and on the wire to exec/totemsrp.c of corosync

@@ -1,8 +1,24 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
+
+// flowState limits what a token visit sends: section 8 of the paper, with windows that adapt. It starts anew with each ring.
+type flowState struct {
+	flow      flowControl   `handover:"flow"`
+	pace      pace          `handover:"pace"`
+	first     tokenFirst    `handover:"first"`
+	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
+}
+
+func (f *flowState) check(self totem.NodeID, members nodeSet, assert assertion) {
+	assert(f.pace.grown <= maxPace, "the windows have outgrown their limit")
+	assert(f.flow.trc < queueSize, "one visit has sent more than a queue holds")
+	assert(!f.first.able.has(self) && members.hasAll(f.first.able), "a token-first announcement is not from another member")
+}
 
 // flowControl is this node's share of the running sums in the token, with the names of the paper. Each node replaces what it
 // contributed in its last visit.
@@ -26,7 +42,7 @@ func (f *flowControl) allowed(c *Config, t *wire.Token, visit, window uint32, me
 	sent := f.others(t)
 	if !c.Adapt {
 		n := visit
-		if c.CRules {
+		if !c.uses(ruleWindowExcludesOwn) {
 			// In C what this node has sent itself counts too, and the difference wraps around when the sum is beyond the window.
 			n = min(n, window-t.FCC)
 		} else {
@@ -44,11 +60,6 @@ func (f *flowControl) allowed(c *Config, t *wire.Token, visit, window uint32, me
 		n = max(n, window-min(sent, window))
 	}
 	return min(visit, n, uint32(c.WindowSize)-min(sent, uint32(c.WindowSize)))
-}
-
-// windowFull reports whether new messages could overflow the sort queue of a node that is behind.
-func (m *Machine) windowFull(t *wire.Token, allowed, window uint32) bool {
-	return m.lastReleased.Add(queueSize - allowed - window).LT(t.Seq)
 }
 
 // update replaces the contribution of the last visit by that of this one.

@@ -1,7 +1,6 @@
 package srp
 
 import (
-	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -30,26 +29,27 @@ func (m *Machine) enterGather(why Reason) {
 	}
 	if m.state != Gather {
 		m.gatherSince = m.now
-		if m.state == Operational || m.now.Sub(m.heardSince) >= m.cfg.Token {
-			m.heard, m.heardSince = m.heard[:0], m.now
-		}
+		m.forecast.gathering(m.now, m.state == Operational, m.cfg.Token)
 	}
 	if m.state == Operational {
-		m.lostSince, m.outageSince = m.now, m.outageStart()
-		m.stats.Reason = why
-		m.restless = m.now.Sub(m.ringSince) < m.cfg.Consensus
+		m.outageSince, m.stats.Reason = m.outageStart(), why
+		m.shortLived = m.now.Sub(m.ringSince) < m.cfg.Consensus
 	}
 	m.discardToken = true
 	m.originated = false
 	m.tokenHeld = false
 	m.proc.add(m.id)
-	m.proc.addAll(m.apart.Shut)
-	m.failed.addAll(m.apart.Shut)
-	m.ears.Call(m.now, !m.cfg.CRules)
+	excluded := m.detector.Clique().Shut
+	m.proc.addAll(excluded)
+	m.failed.addAll(excluded)
+	m.detector.Gathering(m.now)
+	if s := &m.detector.Suspicion; s.Enabled() && !s.Probing() {
+		m.start(timerSilence, 0)
+	}
 	m.sendJoinDelayed()
 	m.start(timerJoin, m.cfg.Join)
 	m.start(timerConsensus, m.consensusTimeout())
-	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerSilence} {
+	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerCancel} {
 		m.timers.stop(t)
 	}
 	m.consensus = append(m.consensus[:0], m.id)
@@ -61,11 +61,9 @@ func (m *Machine) enterGather(why Reason) {
 	}
 }
 
-// consensusTimeout is the configured one, and up to a quarter more when the last ring did not last. Nodes that have declared
-// each other failed can otherwise go on in step, each in GATHER while the other has just formed a ring of its own (simulation,
-// seed 51490).
+// consensusTimeout is the configured one, with the jitter of ruleJitterConsensus.
 func (m *Machine) consensusTimeout() time.Duration {
-	if !m.restless || m.cfg.CRules {
+	if !m.shortLived || !m.cfg.uses(ruleJitterConsensus) {
 		return m.cfg.Consensus
 	}
 	return m.cfg.Consensus + time.Duration(m.rnd.Int63n(int64(m.cfg.Consensus/4)+1))
@@ -94,8 +92,8 @@ func (m *Machine) sendJoin() {
 	m.stats.MembJoinTx++
 	from := len(m.control)
 	m.control = j.Append(m.control)
-	m.appendReport(from)
-	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control[from:len(m.control):len(m.control)]})
+	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
+	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.controlFrom(from)})
 }
 
 // Leave announces that this node stops. The announcement is all that is left to do.
@@ -112,7 +110,7 @@ func (m *Machine) Leave(now clock.Instant) {
 	m.stats.MembJoinTx++
 	from := len(m.control)
 	m.control = m.AppendLeave(m.control)
-	m.emit(Output{Kind: Multicast, Frame: m.control[from:len(m.control):len(m.control)]})
+	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
 }
 
 // AppendLeave appends the frame that Leave would send now. It changes nothing: a guardian sends the frame if this process dies.
@@ -144,56 +142,65 @@ func (m *Machine) receiveJoin(frame []byte) {
 	if j.Foreign {
 		m.warnOfByteOrder(j.SystemFrom)
 	}
-	m.in.procs.set(j.Proc)
-	m.in.fails.set(j.Failed)
-	m.heardJoin(j.SystemFrom, j.RingSeq)
+	p := &m.in.lists
+	p.from = j.SystemFrom
+	p.proc.set(j.Proc)
+	p.failed.set(j.Failed)
+	if m.isFellow(p.from) {
+		m.forecast.heardJoin(p, j.RingSeq, m.id)
+	}
 	if later(j.RingSeq, m.seqMax) {
 		m.seqMax = j.RingSeq
 	}
-	if leaver, why := j.Departure(frame); j.IsLeave() || leaver != 0 {
-		m.ears.Forget(leaver)
-		if m.memb.has(leaver) && !later(m.lastRing().Seq, j.RingSeq) {
-			m.emit(Output{Kind: Departure, From: leaver, To: why.By, N: int(why.Reason)})
-		}
-	} else {
-		m.hear(j.SystemFrom, frame, wire.JoinLen+4*(len(j.Proc)+len(j.Failed)), j.Foreign)
+	leaver, why := j.Departure(frame)
+	if !j.IsLeave() && leaver == 0 {
+		m.hear(p.from, frame[wire.JoinLen+4*(len(j.Proc)+len(j.Failed)):], j.Foreign)
+	} else if m.memb.has(leaver) && !later(m.lastRing().ID.Seq, j.RingSeq) {
+		m.emit(Output{Kind: Departure, From: leaver, To: why.By, N: int(why.Reason)})
 	}
-	if m.refuses(j.SystemFrom, totem.RingID{}) {
-		return
+	switch {
+	case leaver != 0:
+		m.detector.Left(leaver)
+	case p.failed.has(p.from):
+		m.detector.Withdrew(p.from)
+	case p.includes(m.id):
+		m.detector.Acknowledged(p.from)
 	}
-	m.weighJoin(j)
-	m.heard.add(j.SystemFrom) // last, since it may have begun this GATHER
+	if m.admits(p.from, totem.RingID{}) {
+		m.weighJoin(j, p)
+		m.forecast.heard.add(p.from) // last, since it may have begun this GATHER
+	}
 }
 
 // weighJoin does what a JOIN asks for in each state.
-func (m *Machine) weighJoin(j *wire.Join) {
+func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
+	older := later(m.ring.Seq, j.RingSeq)
 	switch m.state {
 	case Operational:
 		// A JOIN of a member that was sent before this ring was formed is history. One that declares this node failed is
 		// left to the token: acting on it, two partitions could chase each other forever.
-		if m.in.fails.has(m.id) || m.memb.has(j.SystemFrom) && later(m.ring.Seq, j.RingSeq) {
+		if p.failed.has(m.id) || m.memb.has(p.from) && older {
 			return
 		}
-		m.processJoin(j)
+		m.processJoin(j, p)
 		if m.state == Operational {
 			m.enterGather(ReasonJoinOperational)
 		}
 	case Gather:
-		m.processJoin(j)
+		m.processJoin(j, p)
 	case Commit, Recovery:
-		if !m.newMemb.has(j.SystemFrom) || later(m.ring.Seq, j.RingSeq) && !m.declines(j) {
+		declines := m.state == Commit && m.cfg.uses(ruleAbandonDeclinedCommit) && p.from != m.id && !m.knows(p)
+		if !m.newMemb.has(p.from) || older && !declines {
 			return
 		}
 		m.noteLeave(j)
-		if m.state == Recovery && !m.cfg.CRules && !m.in.fails.hasAll(m.failed) {
-			// All members had the same lists, so that one with fewer failures has installed this ring and begun anew. Here
-			// they are history just as much. In C a node that others keep from ending its recovery brings up old failures in
-			// each GATHER, and with them two parts of a cluster can go on to form rings without each other forever.
+		if m.state == Recovery && m.cfg.uses(ruleForgetOldFailures) && !p.failed.hasAll(m.failed) {
+			// All members had the same lists, so one with fewer failures has installed this ring and begun anew.
 			m.proc = append(m.proc[:0], m.newMemb...)
 			m.failed = m.failed[:0]
 		}
-		if !m.knows(j) && j.SystemFrom != m.id {
-			m.merge(j)
+		if !m.knows(p) && p.from != m.id {
+			m.adopt(p)
 		}
 		if m.state == Recovery {
 			m.stats.RecoveryTokenLost++
@@ -204,30 +211,22 @@ func (m *Machine) weighJoin(j *wire.Join) {
 	}
 }
 
-// declines reports whether a member of the ring that is being formed will not take the commit token: since it agreed, it has heard of
-// others. In C the token timeout has to pass then, 41 seconds in a ring of 64 nodes that start one after the other.
-func (m *Machine) declines(j *wire.Join) bool {
-	return m.state == Commit && !m.cfg.CRules && j.SystemFrom != m.id && !m.knows(j)
-}
-
 // processJoin compares the lists of a JOIN with those of this node. If they are equal the sender agrees; if they tell
 // something new, it is added and everybody must agree again.
-func (m *Machine) processJoin(j *wire.Join) {
+func (m *Machine) processJoin(j *wire.Join, p *proposal) {
 	m.noteLeave(j)
-	if m.in.procs.equal(m.proc) && m.in.fails.equal(m.failed) {
+	if m.matches(p) {
 		if !j.IsLeave() {
-			m.consensus.add(j.SystemFrom)
+			m.consensus.add(p.from)
 		}
 		m.formRing()
 		return
 	}
 	// A JOIN that bears this node's name but not its lists was sent by somebody else, or in an earlier life.
-	if m.knows(j) || j.SystemFrom == m.id {
+	if m.knows(p) || p.from == m.id {
 		return
 	}
-	// In C a list that is not believed starts GATHER again as well, and is answered with a JOIN. Nodes that do not believe each
-	// other then restart their consensus timers for as long as the JOINs go back and forth, of which there are ever more.
-	if m.merge(j) || m.state == Operational || m.cfg.CRules {
+	if m.adopt(p) || m.state == Operational || !m.cfg.uses(ruleOnlyNewsRestartsGather) {
 		m.enterGather(ReasonMergeDuringJoin)
 	}
 }
@@ -240,42 +239,18 @@ func (m *Machine) noteLeave(j *wire.Join) {
 	m.leavers.add(j.Leaver())
 }
 
-// knows reports whether a JOIN brings nothing new or is not to be believed.
-func (m *Machine) knows(j *wire.Join) bool {
-	return m.proc.hasAll(m.in.procs) && m.failed.hasAll(m.in.fails) || m.failed.has(j.SystemFrom)
-}
-
-// merge adds the lists of a JOIN to ours, and reports whether ours grew. A sender that lists us as failed goes on our list of
-// failed nodes. The failures that any other sender names count only if it is a member of our ring.
-func (m *Machine) merge(j *wire.Join) bool {
-	// A JOIN may be older than our GATHER. So for one join period we ignore nodes of other rings that list us as failed. A node that
-	// means it says it again. Without this rule, two nodes that once listed each other as failed do so in every later ring.
-	if !m.cfg.CRules && m.in.fails.has(m.id) && !m.memb.has(j.SystemFrom) && m.now.Sub(m.gatherSince) < m.cfg.Join {
+// adopt merges a proposal into this node's, and reports whether that grew.
+func (m *Machine) adopt(p *proposal) bool {
+	early := m.now.Sub(m.gatherSince) < m.cfg.Join
+	if early && m.cfg.uses(ruleIgnoreEarlyRejection) && p.failed.has(m.id) && !m.memb.has(p.from) {
 		return false
 	}
-	for _, id := range m.in.procs {
-		if !m.cfg.CRules && !nodeSet(m.cfg.Nodes).has(id) && !m.in.fails.has(id) {
-			m.ears.Learn(id) // this node may be the only one to know that it does not hear it
+	for _, id := range p.proc {
+		if !p.failed.has(id) {
+			m.detector.Named(id)
 		}
 	}
-	before := len(m.proc) + len(m.failed)
-	m.proc.addAll(m.in.procs)
-	if m.in.fails.has(m.id) {
-		m.failed.add(j.SystemFrom)
-	} else if m.memb.has(j.SystemFrom) {
-		m.failed.addAll(m.in.fails)
-	}
-	return len(m.proc)+len(m.failed) != before
-}
-
-// agreed reports whether all that are not failed have sent the lists that this node has.
-func (m *Machine) agreed() bool {
-	for _, id := range m.proc {
-		if !m.failed.has(id) && !m.consensus.has(id) {
-			return false
-		}
-	}
-	return true
+	return m.merge(m.id, p)
 }
 
 // formRing creates the commit token if there is consensus and this node is the lowest of the new ring. A node that failed to
@@ -305,12 +280,6 @@ func (m *Machine) consensusExpired() {
 		m.startToken()
 		return
 	}
-	m.scratch.setMinus(m.proc, m.consensus)
-	if len(m.failed)+len(m.scratch) > totem.MaxNodes {
-		// Only a forged list is this long. Without room for those that are silent, GATHER would never end; who is failed and
-		// nobody considers makes no difference.
-		m.failed = slices.DeleteFunc(m.failed, func(id totem.NodeID) bool { return !m.proc.has(id) })
-	}
-	m.failed.addAll(m.scratch)
+	m.failDissenters()
 	m.enterGather(ReasonConsensusTimeout)
 }

@@ -11,6 +11,10 @@ type savedMachine struct {
 	deadlines *deadlines `handover:"deadlines,optional"`
 	// positional has the same deadlines for release 06049e7, which knows only this list.
 	positional [len(timerPositions)]clock.Instant `handover:"timers"`
+
+	// State of release 06049e7 that the hold-down has replaced.
+	vain    int     `handover:"vain,retired"`
+	outside nodeSet `handover:"outside,retired"`
 }
 
 // timerPositions is the order of savedMachine.positional. It never changes.
@@ -33,6 +37,7 @@ type deadlines struct {
 	heartbeat  *clock.Instant `handover:"heartbeat"`
 	probe      *clock.Instant `handover:"probe"`
 	silence    *clock.Instant `handover:"silence"`
+	cancel     *clock.Instant `handover:"hold_cancel,optional"`
 }
 
 func (d *deadlines) byTimer() [numTimers]**clock.Instant {
@@ -40,6 +45,7 @@ func (d *deadlines) byTimer() [numTimers]**clock.Instant {
 		timerToken: &d.token, timerWarning: &d.warning, timerRetransmit: &d.retransmit, timerHold: &d.hold,
 		timerJoin: &d.join, timerSendJoin: &d.sendJoin, timerConsensus: &d.consensus, timerMerge: &d.merge,
 		timerPause: &d.pause, timerHeartbeat: &d.heartbeat, timerCall: &d.probe, timerSilence: &d.silence,
+		timerCancel: &d.cancel,
 	}
 }
 
@@ -67,6 +73,9 @@ func (m *savedMachine) saveTimers() {
 	}
 	for i, which := range timerPositions {
 		m.positional[i] = m.timers[which]
+		if which == timerSilence && m.cfg.Silence > 0 {
+			m.positional[i] = m.tokenAt.Add(m.cfg.Hold + m.cfg.Silence) // that release gives up the ring when it expires
+		}
 	}
 }
 
@@ -95,7 +104,6 @@ func (m *Machine) checkRestored(s *handover.State) {
 	m.invariants(func(ok bool, what string) { s.Require(ok, "%s", what) })
 	if m.state == Operational && m.started && !m.left {
 		s.Require(m.timers.running(timerToken), "the token timeout is not running")
-		s.Require(m.memb.has(m.target), "the token's next hop, node %d, is not a member", m.target)
 	}
 }
 

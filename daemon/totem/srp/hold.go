@@ -21,14 +21,47 @@ func (m *Machine) cancelHold() {
 		return
 	}
 	m.tokenHeld = false
+	m.sendHoldCancel(false)
+}
+
+// cancelRetry is the least interval at which a node that waits for the token repeats TOKEN_HOLD_CANCEL. The frame may have
+// been lost, or the node may not know of the hold.
+const cancelRetry = 200 * time.Millisecond
+
+// postponeCancel adds jitter, so that one node's repetition suppresses those of the others.
+func (m *Machine) postponeCancel() {
+	m.start(timerCancel, max(cancelRetry, m.tokenOverdue())+time.Duration(m.rnd.Int63n(int64(cancelRetry/2))))
+}
+
+// endCancel is called for each token. A node that still lacks a message ends the next holds as well, which gives the transport
+// about two seconds to find another path. More would only hasten FAILED TO RECEIVE.
+func (m *Machine) endCancel() {
+	const holds = 10
+	m.timers.stop(timerCancel)
+	m.cancelRepeated = false
+	if m.cfg.Adapt && m.tokenHeld && m.aru != m.lastSeq && m.aruCount < holds*m.cfg.SeqnoUnchangedConst {
+		m.postponeCancel()
+	}
+}
+
+// repeatHoldCancel makes the transport check its paths only once per wait, because a late token is no sign of a bad link.
+func (m *Machine) repeatHoldCancel() {
+	m.sendHoldCancel(!m.cancelRepeated)
+	m.cancelRepeated = true
+}
+
+func (m *Machine) sendHoldCancel(again bool) {
 	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.ring}
 	m.stats.TokenHoldCancelTx++
 	from := len(m.control)
 	m.control = c.Append(m.control)
-	m.emit(Output{Kind: Multicast, Frame: m.control[from:len(m.control):len(m.control)]})
+	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from), Again: again})
 	// In C the frame comes back and has its effect then. The others see the same, and the message leaves a turn earlier.
 	m.stats.TokenHoldCancelRx++
 	m.holdCancelled()
+	if m.cfg.Adapt {
+		m.start(timerCancel, max(cancelRetry, m.tokenOverdue()))
+	}
 }
 
 // receiveHoldCancel handles a TOKEN_HOLD_CANCEL.
@@ -48,7 +81,8 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 			}
 			return
 		}
-		m.hear(c.NodeID, frame, wire.HoldCancelLen, c.Foreign)
+		m.detector.Heartbeat(m.now, c.NodeID)
+		m.hear(c.NodeID, frame[wire.HoldCancelLen:], c.Foreign)
 		return
 	}
 	m.stats.TokenHoldCancelRx++
@@ -56,32 +90,35 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		return
 	}
 	m.holdCancelled()
+	if m.timers.running(timerCancel) {
+		m.postponeCancel()
+	}
 }
 
 func (m *Machine) holdCancelled() {
 	m.seqUnchanged = 0
 	if m.isRep() {
 		m.retransmitExpired()
+	} else if m.cfg.Adapt && m.state == Operational {
+		m.timers.advance(timerRetransmit, m.now.Add(m.retransmitInterval())) // the token may be lost instead of held
 	}
 }
 
-// mergeInterval is the time to the next MERGE_DETECT. It grows while nobody outside of the ring is heard: where C nodes hear this one,
-// and it is deaf, each MERGE_DETECT breaks their ring in vain. Nodes that miss others call (see settle.go), so that nobody waits for it.
-func (m *Machine) mergeInterval() time.Duration {
-	if m.cfg.CRules || !m.ears.Missing(m.memb) {
-		return m.cfg.Merge
+// hastenMergeDetect answers a node outside the ring. Otherwise an idle ring would announce itself only once per token hold.
+func (m *Machine) hastenMergeDetect() {
+	if m.cfg.Adapt && m.isRep() {
+		m.timers.advance(timerMerge, m.now.Add(m.cfg.Merge))
 	}
-	return m.cfg.Merge << min(m.unanswered, maxUnanswered)
 }
 
 // sendMergeDetect tells nodes of other rings that this one exists.
 func (m *Machine) sendMergeDetect() {
 	d := wire.MergeDetect{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, Ring: m.ring}
 	m.stats.MembMergeDetectTx++
-	m.unanswered++
+	m.detector.MergeDetectSent()
 	from := len(m.control)
 	m.control = d.Append(m.control)
-	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control[from:len(m.control):len(m.control)]})
+	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.controlFrom(from)})
 }
 
 // receiveMergeDetect handles a MERGE_DETECT. One of this node itself is ignored even if the ring has changed meanwhile.
@@ -100,8 +137,8 @@ func (m *Machine) receiveMergeDetect(frame []byte) {
 		return
 	}
 	m.heardOn(d.Ring, d.SystemFrom)
-	m.hear(d.SystemFrom, frame, len(frame), d.Foreign)
-	if !m.refuses(d.SystemFrom, d.Ring) {
+	m.hear(d.SystemFrom, nil, d.Foreign)
+	if m.admits(d.SystemFrom, d.Ring) {
 		m.meet(d.SystemFrom, ReasonMergeOperational, ReasonMergeGather)
 	}
 }

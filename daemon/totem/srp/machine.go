@@ -7,12 +7,15 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
-	"github.com/corosync-go/corosync/daemon/totem/earshot"
+	"github.com/corosync-go/corosync/daemon/totem/internal/detector"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // Machine is the protocol of one processor. Its zero value is not usable; see [New].
+//
+// Each mechanism has its own state and invariants, and its methods see no other. The methods of Machine are the transitions
+// of the automaton, which combine them.
 type Machine struct {
 	// Set once.
 	cfg Config       `handover:"-"`
@@ -21,125 +24,29 @@ type Machine struct {
 	log Logger
 	src Source
 
+	ordering      `handover:",inline"`
+	membership    `handover:",inline"`
+	recoveryState `handover:",inline"`
+	flowState     `handover:",inline"`
+	detector      detector.Detector `handover:",inline"`
+	forecast      forecast          `handover:",inline"`
+
+	started         bool `handover:"started"`
+	left            bool `handover:"left"`
+	waitingTransAck bool `handover:"waitingTransAck"`
+
+	timers    timers        `handover:"-"`         // see savedMachine
+	heartbeat time.Duration `handover:"heartbeat"` // the timeout of heartbeat_failures_allowed; 0 is off
+	pause     pauseDetector `handover:",inline"`
+
 	// The input being handled.
 	now     clock.Instant `handover:"now"`
 	outputs []Output      `handover:"-"`
 	control []byte        `handover:"-"` // control frames that outputs refer to
+	pool    bufferPool    `handover:"-"`
+	scratch nodeSet       `handover:"-"`
 
-	started bool  `handover:"started"`
-	left    bool  `handover:"left"`
-	state   State `handover:"state"`
-
-	// Ring and membership.
-	ring    totem.RingID `handover:"ring"`    // in COMMIT and RECOVERY, and after one of them failed, the ring that was attempted
-	seqMax  uint64       `handover:"seqMax"`  // highest ring sequence number known
-	memb    nodeSet      `handover:"memb"`    // members of the last installed ring
-	newMemb nodeSet      `handover:"newMemb"` // members of the ring being formed
-	trans   nodeSet      `handover:"trans"`   // members of newMemb that come from the same ring as this node
-	// deliverMemb are the originators whose messages behind a gap are delivered.
-	deliverMemb nodeSet `handover:"deliverMemb"`
-	proc        nodeSet `handover:"proc"` // processors considered, failed those of them considered dead: both go into JOINs
-	failed      nodeSet `handover:"failed"`
-	consensus   nodeSet `handover:"consensus"` // those that agree with proc and failed
-	leavers     nodeSet `handover:"leavers"`   // announced a LEAVE; for the log only
-	scratch     nodeSet `handover:"-"`
-	// elsewhere are members of the last ring that have installed another one without this node, otherRing. heard are
-	// those that have sent a JOIN since heardSince. remaining are those that the next ring may have, as told last.
-	elsewhere nodeSet      `handover:"elsewhere"`
-	heard     nodeSet      `handover:"heard"`
-	remaining nodeSet      `handover:"remaining"`
-	otherRing totem.RingID `handover:"otherRing"`
-	// without are those that a member of the last ring wanted to go on with when it declared this node failed. strayed are members
-	// of the last ring that a commit token has named with another one.
-	without    nodeSet        `handover:"without"`
-	strayed    nodeSet        `handover:"strayed"`
-	company    bool           `handover:"company"` // one of elsewhere is not alone there
-	heardSince clock.Instant  `handover:"heardSince"`
-	tried      []totem.RingID `handover:"tried"` // rings that this node has committed to since its last one
-
-	// The old ring, as it was when the first COMMIT after OPERATIONAL was entered.
-	oldSaved bool         `handover:"oldSaved"`
-	oldRing  totem.RingID `handover:"oldRing"`
-	oldARU   seq.Num      `handover:"oldARU"`
-	oldHigh  seq.Num      `handover:"oldHigh"`
-
-	// Order.
-	startSeq     seq.Num    `handover:"startSeq"`
-	aru          seq.Num    `handover:"aru"`       // all received up to
-	high         seq.Num    `handover:"high"`      // highest received or sent
-	delivered    seq.Num    `handover:"delivered"` // highest delivered
-	lastARU      seq.Num    `handover:"lastARU"`   // of the previous token
-	lastReleased seq.Num    `handover:"lastReleased"`
-	tokenSeq     seq.Num    `handover:"tokenSeq"` // of the last accepted token
-	lastSeq      seq.Num    `handover:"lastSeq"`  // seq of the previous token
-	thisSeqno    int32      `handover:"thisSeqno"`
-	regular      *sortQueue `handover:"regular"`
-	recovery     *sortQueue `handover:"recovery"`
-	pool         bufferPool `handover:"-"`
-
-	// Token.
-	discardToken bool          `handover:"discardToken"` // ORF tokens are ignored
-	tokenHeld    bool          `handover:"tokenHeld"`
-	seqUnchanged int           `handover:"seqUnchanged"` // tokens in a row with the same seq
-	aruCount     int           `handover:"aruCount"`     // visits in a row with an unmoved aru
-	saved        []byte        `handover:"saved"`        // last token sent, ORF or commit
-	tokenAt      clock.Instant `handover:"tokenAt"`      // when the last one was accepted
-	target       totem.NodeID  `handover:"target"`
-	flow         flowControl   `handover:"flow"`
-	pace         pace          `handover:"pace"`
-	first        tokenFirst    `handover:"first"`
-	safe         safety        `handover:"safe"`
-	lastVisit    clock.Instant `handover:"lastVisit"` // of the token on this ring
-	heartbeat    time.Duration `handover:"heartbeat"` // timeout; 0 is off
-
-	// Recovery.
-	commit          wire.CommitToken `handover:"commit"` // the one this node sent last
-	retrans         recoverySource   `handover:"retrans"`
-	setRetransFlg   bool             `handover:"setRetransFlg"`
-	retransFlgCount int              `handover:"retransFlgCount"`
-	rotationCount   int              `handover:"rotationCount"`
-	recoveryVisits  int              `handover:"recoveryVisits"` // tokens accepted in this RECOVERY
-	installSeq      seq.Num          `handover:"installSeq"`
-	receivedFlg     bool             `handover:"receivedFlg"`
-	originated      bool             `handover:"originated"` // the representative has created the token of this ring
-
-	failedToRecv    bool `handover:"failedToRecv"`
-	waitingTransAck bool `handover:"waitingTransAck"`
-
-	// Who hears whom.
-	ears     earshot.Table  `handover:"ears"`
-	apart    earshot.Apart  `handover:"apart"`
-	shutTold []totem.NodeID `handover:"shutTold"` // as the log has it
-	outside  nodeSet        `handover:"outside"`  // declared failed when this ring was formed
-	// nextShut are the nodes that apart is going to refuse, if that is still so a merge timeout after nextSince.
-	nextShut  []totem.NodeID `handover:"nextShut"`
-	nextSince clock.Instant  `handover:"nextSince"`
-	reports   []wire.Hearing `handover:"-"`
-	// unanswered counts MERGE_DETECTs since the last frame from outside of the ring.
-	unanswered int `handover:"unanswered"`
-
-	timers    timers        `handover:"-"` // see savedMachine
-	lastAlive clock.Instant `handover:"lastAlive"`
-	// gatherSince is when GATHER was entered from another state.
-	gatherSince clock.Instant `handover:"gatherSince"`
-	// lostSince is when OPERATIONAL was left.
-	lostSince clock.Instant `handover:"lostSince"`
-	// outageSince is when delivery stopped; see outageStart.
-	outageSince clock.Instant `handover:"-"`
-	// ringSince is when the last ring was installed. restless says that it did not last.
-	ringSince clock.Instant `handover:"ringSince"`
-	restless  bool          `handover:"restless"`
-	// vain counts the rings in a row that had the members of the one before.
-	vain        int           `handover:"vain"`
-	pausedAt    clock.Instant `handover:"pausedAt"` // instant at which the pause timer was found late, by pausedFor
-	pausedFor   time.Duration `handover:"pausedFor"`
-	lastBad     clock.Instant `handover:"lastBad"` // last line about a frame of another program
-	lastForeign clock.Instant `handover:"-"`       // of the warning about byte order
-
-	retransmitLog retransmitLog `handover:"-"`
-
-	stats  Stats      `handover:"stats"`
-	visits tokenStats `handover:"visits"`
+	diagnostics `handover:",inline"`
 
 	// Decoded frames, kept for their storage.
 	in struct {
@@ -149,38 +56,32 @@ type Machine struct {
 		join   wire.Join
 		commit wire.CommitToken
 		cancel wire.HoldCancel
-		procs  nodeSet
-		fails  nodeSet
+		lists  proposal // of join
 		later  [][]byte // tokens of a batch
 	} `handover:"-"`
 }
 
+// diagnostics is the state of statistics and log lines. The protocol does not depend on it.
+type diagnostics struct {
+	stats  Stats      `handover:"stats"`
+	visits tokenStats `handover:"visits"`
+	// outageSince is when delivery stopped; see outageStart.
+	outageSince   clock.Instant `handover:"-"`
+	lastBad       clock.Instant `handover:"lastBad"` // last line about a frame of another program
+	lastForeign   clock.Instant `handover:"-"`       // of the warning about byte order
+	retransmitLog retransmitLog `handover:"-"`
+}
+
 var _ API = (*Machine)(nil)
 
-// New returns a machine that waits for the first report about its interface. It draws from rnd only for the delay of JOINs.
+// New returns a machine that waits for the first report about its interface. It draws from rnd only for the jitter of timers.
 func New(cfg Config, rnd *rand.Rand, log Logger, src Source) *Machine {
 	cfg.normalize()
-	m := &Machine{
-		cfg:             cfg,
-		id:              cfg.NodeID,
-		rnd:             rnd,
-		log:             log,
-		src:             src,
-		state:           Operational,
-		startSeq:        seq.New(cfg.StartSeq),
-		receivedFlg:     true,
-		waitingTransAck: true,
-		regular:         new(sortQueue),
-		recovery:        new(sortQueue),
-	}
-	m.aru, m.high, m.delivered = m.startSeq, m.startSeq, m.startSeq
-	m.lastARU, m.lastReleased, m.installSeq = m.startSeq, m.startSeq, m.startSeq
-	m.lastSeq = m.startSeq
-	m.tokenSeq = m.startSeq.Prev()
-	m.regular.init(&m.pool, m.startSeq.Next())
-	m.recovery.init(&m.pool, m.startSeq.Next())
+	m := &Machine{cfg: cfg, id: cfg.NodeID, rnd: rnd, log: log, src: src, waitingTransAck: true}
+	m.ordering = newOrdering(&m.pool, seq.New(cfg.StartSeq))
+	m.state, m.receivedFlg, m.installSeq = Operational, true, m.startSeq
 	m.timers.stopAll()
-	m.ears = newEars(&cfg)
+	m.configureDetector()
 	if n := cfg.HeartbeatFailuresAllowed; n > 0 {
 		m.heartbeat = time.Duration(n)*cfg.TokenRetransmit + cfg.MaxNetworkDelay
 		if m.heartbeat >= cfg.Token {
@@ -220,9 +121,7 @@ func (m *Machine) begin(now clock.Instant) bool {
 	m.ClearOutputs()
 	m.control = m.control[:0]
 	m.pool.reclaim()
-	if now.Sub(m.now) > m.ears.Window/2 {
-		m.ears.Slept(now)
-	}
+	m.detector.Running(now, m.now)
 	m.now = now
 	return !m.left
 }
@@ -241,8 +140,11 @@ func (m *Machine) emit(o Output) { m.outputs = append(m.outputs, o) }
 func (m *Machine) controlFrame(frame []byte) []byte {
 	from := len(m.control)
 	m.control = append(m.control, frame...)
-	return m.control[from:len(m.control):len(m.control)]
+	return m.controlFrom(from)
 }
+
+// controlFrom returns the control frame that has been appended since m.control had the length from.
+func (m *Machine) controlFrom(from int) []byte { return m.control[from:len(m.control):len(m.control)] }
 
 // Outputs returns what the last input wants done.
 func (m *Machine) Outputs() []Output { return m.outputs }
@@ -269,7 +171,7 @@ func (m *Machine) interfaceChange(now clock.Instant) {
 		// the others try to recover messages that they have freed.
 		m.ring = totem.RingID{Rep: m.id, Seq: m.cfg.StoredSeq + 1}
 		m.seqMax = m.ring.Seq
-		m.lastAlive = now
+		m.pause.lastAlive = now
 		m.startPause()
 	}
 	m.enterGather(ReasonInterfaceChange)
@@ -305,9 +207,8 @@ func (m *Machine) Reconfigure(cfg Config) {
 	cfg.HeartbeatFailuresAllowed, cfg.MaxNetworkDelay = old.HeartbeatFailuresAllowed, old.MaxNetworkDelay
 	cfg.Congestion = old.Congestion
 	cfg.normalize()
-	m.ears.Expect(cfg.Nodes, old.Nodes)
 	m.cfg = cfg
-	listen(&m.ears, &cfg)
+	m.configureDetector()
 }
 
 // Config returns the parameters in use.

@@ -13,27 +13,13 @@ import (
 // enterOperational installs the new ring. The order of what it hands up is that of extended virtual synchrony: old messages
 // without a gap, transitional configuration, old messages behind gaps, regular configuration.
 func (m *Machine) enterOperational() {
-	m.originated = false
-	m.consensus = m.consensus[:0]
-	m.oldSaved = false
 	m.log.Debugf("Resetting old ring state")
-
 	m.unwrapRecovered()
 	m.deliverTo(m.oldHigh)
 
 	var left, joined nodeSet
 	left.setMinus(m.memb, m.trans)
 	joined.setMinus(m.newMemb, m.trans)
-	if m.memb.equal(m.newMemb) {
-		m.vain++
-	} else {
-		m.vain = 0
-	}
-	m.memb = append(m.memb[:0], m.newMemb...)
-	m.elsewhere, m.without, m.strayed = m.elsewhere[:0], m.without[:0], m.strayed[:0]
-	m.tried, m.company = m.tried[:0], false
-	m.remaining = append(m.remaining[:0], m.newMemb...)
-	m.setRetransFlg = false
 
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
 		Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})
@@ -44,31 +30,23 @@ func (m *Machine) enterOperational() {
 	m.deliverBehindGaps(m.oldHigh)
 	m.emit(Output{Kind: ReceiveTransitional, On: true})
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
-		Type: totem.RegularConfiguration, Ring: m.ring, Members: slices.Clone(m.memb), Joined: joined}})
-
-	m.installQueue()
-	m.proc = append(m.proc[:0], m.memb...)
-	m.outside = append(m.outside[:0], m.failed...)
-	m.failed = m.failed[:0]
-	m.failedToRecv = false
+		Type: totem.RegularConfiguration, Ring: m.ring, Members: slices.Clone(m.newMemb), Joined: joined}})
 
 	m.logMembership(joined, left)
-	m.leavers = m.leavers[:0]
-	m.ringSince = m.now
-	m.state = Operational
 	m.stats.OperationalEntered++
-	if m.lostSince != 0 {
+	m.stats.ContinuousGather = 0
+	if m.forecast.lostSince != 0 {
 		m.stats.Formation = m.now.Sub(m.outageSince)
 	}
-	m.stats.ContinuousGather = 0
-	m.receivedFlg = true
-	m.oldRing = m.ring
-	m.lastAlive = m.now
+
+	m.detector.Installed(m.now, m.newMemb, m.failed)
+	m.forecast.installed(m.newMemb)
+	m.installQueue()
+	m.recoveryState.end(m.ring)
+	m.install(m.now)
+	m.pause.lastAlive = m.now
 	m.startPause()
-	for _, id := range m.memb {
-		m.ears.Know(id)
-	}
-	m.startCalling()
+	m.scheduleHeartbeat()
 }
 
 // unwrapRecovered puts messages that were recovered into the queue of the old ring.
@@ -94,17 +72,6 @@ func (m *Machine) unwrapRecovered() {
 			m.oldHigh = seq.Max(m.oldHigh, in.Seq)
 		}
 	}
-}
-
-// installQueue makes the queue of the new ring the regular one. All that it holds was encapsulated and is done with.
-func (m *Machine) installQueue() {
-	m.regular, m.recovery = m.recovery, m.regular
-	m.regular.reset(m.aru.Next())
-	m.recovery.reset(m.startSeq.Next())
-	m.high = m.aru
-	m.delivered, m.lastReleased = m.aru, m.aru
-	m.lastARU = m.startSeq
-	m.safe = safety{all: m.startSeq}
 }
 
 func (m *Machine) logMembership(joined, left nodeSet) {

@@ -3,6 +3,7 @@ package srp
 import (
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -206,10 +207,10 @@ func (p *pace) base() time.Duration {
 }
 
 // sinceToken is the time since the last token, 0 if that was of another ring.
-func (m *Machine) sinceToken() (d time.Duration) {
-	if m.lastVisit != 0 {
-		d = m.now.Sub(m.lastVisit)
+func (f *flowState) sinceToken(now clock.Instant) (d time.Duration) {
+	if f.lastVisit != 0 {
+		d = now.Sub(f.lastVisit)
 	}
-	m.lastVisit = m.now
+	f.lastVisit = now
 	return d
 }

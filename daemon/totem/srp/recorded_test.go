@@ -320,7 +320,7 @@ func running(members ...totem.NodeID) func(p *player, first datagram) {
 		m.regular.reset(t.Seq.Next())
 		m.tokenSeq = t.TokenSeq.Prev() // of a token that it sent; of one that it will receive in any case less
 		m.seqUnchanged = 1000
-		m.lastAlive = p.now
+		m.pause.lastAlive = p.now
 		m.startPause()
 		m.startToken()
 		m.startRetransmit()

@@ -13,10 +13,9 @@ type recoverySource struct {
 }
 
 // noteRecovered takes a message that another member has sent again from what this node is going to send: all members will
-// have it from there. In C every member sends all it has, and if that is more than the queue of the new ring holds, the
-// recovery never ends.
+// have it from there.
 func (m *Machine) noteRecovered(inner []byte) {
-	if m.retrans.count == 0 || m.cfg.CRules {
+	if m.retrans.count == 0 || !m.cfg.uses(ruleRecoverOnce) {
 		return
 	}
 	in := &m.in.mcast
@@ -33,42 +32,22 @@ func (m *Machine) noteRecovered(inner []byte) {
 func (m *Machine) enterRecovery() {
 	m.log.Debugf("entering RECOVERY state.")
 	m.heardCommit()
-	m.discardToken = false
-	m.originated = false
-	m.recovery.reset(m.startSeq.Next())
-	m.retrans = recoverySource{}
+	m.restart()
 	m.sendCommitToken()
-	m.tokenSeq = m.startSeq.Prev()
 	c := &m.commit
 	m.emit(Output{Kind: ProcessorCount, N: len(c.Addrs)})
-
-	m.trans = m.trans[:0]
-	complete := true
-	low := m.oldHigh
-	for i, id := range c.Addrs {
-		e := &c.Members[i]
+	for i, e := range c.Members {
 		m.log.Debugf("position [%d] member %d: previous ringid (%v) aru %v high delivered %v received flag %d",
-			i, id, e.Ring, e.ARU, e.HighDelivered, e.ReceivedFlg)
-		if e.Ring != m.oldRing || !m.memb.has(id) {
-			continue
-		}
-		m.trans = append(m.trans, id)
-		complete = complete && e.ReceivedFlg != 0
-		low = seq.Min(low, e.ARU)
+			i, c.Addrs[i], e.Ring, e.ARU, e.HighDelivered, e.ReceivedFlg)
 	}
-	if complete {
+	m.retrans, m.originated, m.setRetransFlg = recoverySource{}, false, false
+	if low, complete := m.findTransitional(m.memb); complete {
 		m.log.Debugf("Did not need to originate any messages in recovery.")
 	} else {
-		m.deliverMemb = append(m.deliverMemb[:0], m.trans...)
 		m.originateFrom(low)
 	}
-
-	m.aru, m.high, m.installSeq, m.lastReleased = m.startSeq, m.startSeq, m.startSeq, m.startSeq
-	m.aruCount = 0
-	m.seqUnchanged = 0
-	m.recoveryVisits = 0
-	m.setRetransFlg = false
-	if !m.cfg.CRules {
+	m.installSeq, m.recoveryVisits = m.startSeq, 0
+	if m.cfg.uses(ruleBoundedRecovery) {
 		m.retransFlgCount, m.rotationCount = 0, 0
 	}
 	m.startToken()
@@ -149,47 +128,20 @@ const recoveryStuckRotations = 30
 // recoveryStuck reports whether the recovery is not going to end: retrans_flg is set, but nobody will clear it; or there were more
 // visits than a full queue takes with one message each.
 func (m *Machine) recoveryStuck(t *wire.Token) bool {
-	if m.state != Recovery || m.cfg.CRules {
+	if m.state != Recovery || !m.cfg.uses(ruleBoundedRecovery) {
 		return false
 	}
 	m.recoveryVisits++
 	return t.RetransFlg != 0 && m.seqUnchanged > recoveryStuckRotations || m.recoveryVisits > queueSize+m.cfg.FailRecvConst
 }
 
-// recoveryVisit decides whether the recovery is over. It is when everybody's messages have been sent (retrans_flg was clear at
-// two visits: install_seq is the last one) and everybody has them (the token's aru was there at two more).
+// recoveryVisit installs the ring when the recovery is over.
 func (m *Machine) recoveryVisit(t *wire.Token) {
-	if m.retrans.count > 0 {
-		if t.RetransFlg == 0 {
-			t.RetransFlg = 1
-			m.setRetransFlg = true
-		}
-	} else if t.RetransFlg == 1 && m.setRetransFlg {
-		t.RetransFlg = 0
-		m.setRetransFlg = false
-	}
-	if t.RetransFlg == 0 {
-		m.retransFlgCount++
-	} else {
-		m.retransFlgCount = 0
-	}
+	finished := m.finished(t, m.aru)
 	m.log.Debugf("token retrans flag is %d my set retrans flag%t retrans queue empty %t count %d, aru %v",
 		t.RetransFlg, m.setRetransFlg, m.retrans.count == 0, m.retransFlgCount, t.ARU)
-	if m.retransFlgCount == 2 {
-		m.installSeq = t.Seq
-	}
 	m.log.Debugf("install seq %v aru %v high seq received %v", m.installSeq, m.aru, m.high)
-	if m.retransFlgCount >= 2 && !m.receivedFlg && m.installSeq.LTE(m.aru) {
-		m.receivedFlg = true
-		m.deliverMemb = append(m.deliverMemb[:0], m.trans...)
-	}
-	if m.retransFlgCount >= 3 && m.installSeq.LTE(t.ARU) {
-		m.rotationCount++
-	} else {
-		m.rotationCount = 0
-	}
-	if m.rotationCount == 2 {
-		m.retransFlgCount, m.rotationCount = 0, 0
+	if finished {
 		m.enterOperational()
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -24,46 +25,99 @@ import (
 // A node that was away for a while learns the same from the commit token of the next ring, which names the last ring of each
 // member. Most often that ring is there within milliseconds, so that this counts only when it is not.
 
-// missed reports whether a ring is a later one than this node's last, and one that it had no part in.
-func (m *Machine) missed(ring totem.RingID) bool {
-	return later(ring.Seq, m.oldRing.Seq) && !slices.Contains(m.tried, ring)
+// forecast is what a node without a ring has learned about the members of its last one.
+type forecast struct {
+	lostSince clock.Instant  `handover:"lostSince"` // when OPERATIONAL was left
+	tried     []totem.RingID `handover:"tried"`     // rings that this node has committed to since
+	// elsewhere have installed otherRing, without this node. company says that one of them is not alone there.
+	elsewhere nodeSet      `handover:"elsewhere"`
+	otherRing totem.RingID `handover:"otherRing"`
+	company   bool         `handover:"company"`
+	// without is the proposal of a member that declared this node failed.
+	without nodeSet `handover:"without"`
+	// strayed have named another ring in a commit token.
+	strayed nodeSet `handover:"strayed"`
+	// heard have sent a JOIN since heardSince.
+	heard      nodeSet       `handover:"heard"`
+	heardSince clock.Instant `handover:"heardSince"`
+	// remaining are the nodes that the next ring may have, as reported last.
+	remaining nodeSet `handover:"remaining"`
 }
 
-// heardOn takes note of a frame that only members of an installed ring send. A member of this node's last ring that sends one on
-// a later ring has gone there. It may come to the next one of this node, but then as a newcomer.
-func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
-	if from == m.id || !m.memb.has(from) || !m.missed(ring) {
-		return
+// maxTried is how many rings that failed to form are kept in mind.
+const maxTried = 32
+
+// gathering takes the start of a GATHER. first says that it ends the ring.
+func (f *forecast) gathering(now clock.Instant, first bool, token time.Duration) {
+	if first {
+		f.lostSince = now
 	}
-	m.elsewhere.add(from)
-	m.otherRing = ring
-	if m.without.has(from) && ring.Rep != from {
-		m.elsewhere.addAll(m.without)
+	if first || now.Sub(f.heardSince) >= token {
+		f.heard, f.heardSince = f.heard[:0], now
+	}
+}
+
+func (f *forecast) committed(ring totem.RingID) {
+	if len(f.tried) == maxTried {
+		f.tried = slices.Delete(f.tried, 0, 1)
+	}
+	f.tried = append(f.tried, ring)
+}
+
+func (f *forecast) installed(members nodeSet) {
+	f.elsewhere, f.without, f.strayed, f.tried, f.company = f.elsewhere[:0], f.without[:0], f.strayed[:0], f.tried[:0], false
+	f.remaining = append(f.remaining[:0], members...)
+}
+
+// heardOn takes a member that sends on a ring which this node has missed. It may come to the next one, but as a newcomer.
+func (f *forecast) heardOn(ring totem.RingID, from totem.NodeID) {
+	f.elsewhere.add(from)
+	f.otherRing = ring
+	if f.without.has(from) && ring.Rep != from {
+		f.elsewhere.addAll(f.without)
 	}
 	// The representative may be alone there: it need not have sent its last lists. Then the silence of those that it named counts.
-	m.company = m.company || ring.Rep != from || len(m.without) > 1 && m.without.has(from)
+	f.company = f.company || ring.Rep != from || len(f.without) > 1 && f.without.has(from)
 }
 
-// heardJoin takes note of a JOIN, whose lists are in m.in. A member of the last ring can say in it that it comes from the ring that
-// others have gone to, or with whom it goes on without this node.
-func (m *Machine) heardJoin(from totem.NodeID, ringSeq uint64) {
-	if from == m.id || !m.memb.has(from) {
-		return
-	}
-	// A JOIN has the number of the ring only. If this node has tried to form one with that number, it can be that one
-	// (simulation, seed 77075).
+// heardJoin takes the JOIN of a member. That can say that it comes from the ring that others have gone to, or with whom it
+// continues without node self.
+func (f *forecast) heardJoin(p *proposal, ringSeq uint64, self totem.NodeID) {
+	// A JOIN has only the number of the ring. This node may have tried to form one with that number.
 	tried := func(r totem.RingID) bool { return r.Seq == ringSeq }
-	// Or a third one has tried to form one. It was not on the other ring if that one's representative, who has the lowest number, is
-	// above it, or if it was not among those who were to go there (seed 54243 of partial networks).
-	other := from >= m.otherRing.Rep && (len(m.without) == 0 || m.without.has(from))
-	if len(m.elsewhere) > 0 && ringSeq == m.otherRing.Seq && other && !slices.ContainsFunc(m.tried, tried) {
-		m.elsewhere.add(from)
+	// So may the sender. It was not on the other ring if it is below that ring's representative, or was not proposed for it.
+	other := p.from >= f.otherRing.Rep && (len(f.without) == 0 || f.without.has(p.from))
+	if len(f.elsewhere) > 0 && ringSeq == f.otherRing.Seq && other && !slices.ContainsFunc(f.tried, tried) {
+		f.elsewhere.add(p.from)
 	}
 	switch {
-	case m.in.fails.has(m.id):
-		m.without.setMinus(m.in.procs, m.in.fails)
-	case m.without.has(from):
-		m.without = m.without[:0]
+	case p.failed.has(self):
+		f.without.setMinus(p.proc, p.failed)
+	case f.without.has(p.from):
+		f.without = f.without[:0]
+	}
+}
+
+// gone reports whether a node has moved to another ring. After the timeout, that includes the nodes that a commit token has
+// named with one, and, if others have formed a ring, all that have sent no JOIN. The latter also holds in COMMIT, which takes
+// that long only if it waits for a node that is not there.
+func (f *forecast) gone(now clock.Instant, id totem.NodeID, state State, timeout time.Duration) bool {
+	return f.elsewhere.has(id) || now.Sub(f.lostSince) >= timeout && f.strayed.has(id) ||
+		state != Recovery && f.company && now.Sub(f.heardSince) >= timeout && !f.heard.has(id)
+}
+
+// isFellow reports whether a node is another member of the last ring.
+func (m *Machine) isFellow(id totem.NodeID) bool { return id != m.id && m.memb.has(id) }
+
+// missed reports whether a ring is a later one than this node's last, and one that it had no part in.
+func (m *Machine) missed(ring totem.RingID) bool {
+	return later(ring.Seq, m.oldRing.Seq) && !slices.Contains(m.forecast.tried, ring)
+}
+
+// heardOn takes a frame that only members of an installed ring send.
+func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
+	if m.isFellow(from) && m.missed(ring) {
+		m.forecast.heardOn(ring, from)
 	}
 }
 
@@ -74,43 +128,29 @@ func (m *Machine) heardCommit() {
 	for i, e := range filled {
 		id := m.commit.Addrs[i]
 		same := func(o wire.CommitMember) bool { return o.Ring == e.Ring }
-		if id != m.id && m.memb.has(id) && m.missed(e.Ring) && (e.Ring.Rep != id || slices.ContainsFunc(filled[i+1:], same)) {
-			m.strayed.add(id)
+		if m.isFellow(id) && m.missed(e.Ring) && (e.Ring.Rep != id || slices.ContainsFunc(filled[i+1:], same)) {
+			m.forecast.strayed.add(id)
 		}
 	}
-}
-
-// patience is how long this node waits for a new ring, or for a sign of life, before it counts those as lost that may have gone.
-// Four JOINs or more would have come by then.
-func (m *Machine) patience() time.Duration { return max(m.cfg.Token/4, 4*m.cfg.Join+m.cfg.SendJoin) }
-
-// silenceCounts reports whether those that have sent no JOIN lately are taken to be on the ring that others have gone to.
-//
-//   - It must be the ring of more than one: a member that was started again is alone at first.
-//   - It counts in COMMIT too. One that takes this long waits for somebody who is not there.
-func (m *Machine) silenceCounts() bool {
-	return m.state != Recovery && m.company && m.now.Sub(m.heardSince) >= m.patience()
 }
 
 // tellRemaining hands up who may be in the next ring, if somebody is not any more whom the last word counted.
 func (m *Machine) tellRemaining() {
-	if m.state == Operational || len(m.memb) == 0 || m.cfg.CRules {
+	if m.state == Operational || len(m.memb) == 0 || !m.cfg.uses(ruleForecast) {
 		return
 	}
-	if len(m.strayed) > 0 && m.now.Sub(m.lostSince) >= m.patience() {
-		m.elsewhere.addAll(m.strayed)
-		m.strayed = m.strayed[:0]
-	}
-	now, silent := m.scratch[:0], m.silenceCounts()
+	f, lost := &m.forecast, nodeSet(m.detector.Suspicion.Lost())
+	timeout := max(m.cfg.Token/4, 4*m.cfg.Join+m.cfg.SendJoin) // four JOINs or more
+	now := m.scratch[:0]
 	for _, id := range m.proc {
-		if id == m.id || !m.failedToRecv && !m.failed.has(id) && !m.elsewhere.has(id) && (!silent || m.heard.has(id)) {
+		if id == m.id || !m.failedToRecv && !m.failed.has(id) && !lost.has(id) && !f.gone(m.now, id, m.state, timeout) {
 			now = append(now, id)
 		}
 	}
 	m.scratch = now
-	if now.hasAll(m.remaining) {
+	if now.hasAll(f.remaining) {
 		return
 	}
-	m.remaining = append(m.remaining[:0], now...)
-	m.emit(Output{Kind: Remaining, Nodes: m.remaining})
+	f.remaining = append(f.remaining[:0], now...)
+	m.emit(Output{Kind: Remaining, Nodes: f.remaining})
 }

@@ -43,7 +43,7 @@ func TestRemaining(t *testing.T) {
 		{"the same again", []func(*Machine) []byte{mcast(3, 4, false), mcast(3, 4, false)}, []string{"[1 2 4]"}, false},
 		{"who comes from that ring", []func(*Machine) []byte{mcast(3, 4, false), joinFrom(2, 4), joinFrom(4, 0)}, []string{"[1 2 4]", "[1 4]"}, false},
 		{"who comes from a ring with that number, which this node has tried as well", []func(*Machine) []byte{mcast(3, 4, false), func(m *Machine) []byte {
-			m.tried = append(m.tried, totem.RingID{Rep: 1, Seq: m.ring.Seq + 4})
+			m.forecast.tried = append(m.forecast.tried, totem.RingID{Rep: 1, Seq: m.ring.Seq + 4})
 			return joinFrom(2, 4)(m)
 		}}, []string{"[1 2 4]"}, false},
 		{

@@ -121,6 +121,17 @@ func (m *Machine) tokenMissing() {
 	for i := range m.outputs[before:] {
 		m.outputs[before+i].Again = true
 	}
+	if m.cfg.Adapt && m.state == Operational && m.hasMessages() && !m.timers.running(timerCancel) {
+		m.postponeCancel()
+	}
+}
+
+// hasMessages includes a frame that is still being packed, if the source can tell.
+func (m *Machine) hasMessages() bool {
+	if s, ok := m.src.(interface{ Idle() bool }); ok {
+		return !s.Idle()
+	}
+	return m.backlog() > 0
 }
 
 // retransmitExpired protects against the loss of a token: until a newer one comes, the last one is sent again.

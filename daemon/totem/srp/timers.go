@@ -21,7 +21,8 @@ const (
 	timerPause                   // the process is alive
 	timerHeartbeat               // token loss, heartbeat variant
 	timerCall                    // next sign of life where not all hear each other
-	timerSilence                 // with silence_timeout: the token is so late that a member may be dead
+	timerSilence                 // next step of silence_timeout
+	timerCancel                  // a TOKEN_HOLD_CANCEL is repeated
 	numTimers
 )
 
@@ -35,6 +36,9 @@ func (t *timers) stopAll() {
 }
 
 func (t *timers) stop(which timer) { t[which] = clock.Never }
+
+// advance starts a timer, unless it expires earlier already.
+func (t *timers) advance(which timer, at clock.Instant) { t[which] = min(t[which], at) }
 
 func (t *timers) running(which timer) bool { return t[which] != clock.Never }
 
@@ -57,8 +61,8 @@ func (m *Machine) startToken() {
 	if m.cfg.TokenWarning > 0 {
 		m.start(timerWarning, m.warningInterval())
 	}
-	if m.cfg.Silence > 0 {
-		m.startSilence()
+	if m.state == Commit || m.state == Recovery {
+		m.scheduleHeartbeat()
 	}
 }
 
@@ -66,18 +70,28 @@ func (m *Machine) warningInterval() time.Duration {
 	return max(m.cfg.Token*time.Duration(m.cfg.TokenWarning)/100, time.Millisecond)
 }
 
-// startRetransmit starts the wait for the next token. A lost one stops the whole ring. So the wait is not the configured time but
-// some rotations, unless the token is held because the ring is idle.
-func (m *Machine) startRetransmit() {
-	const (
-		rotations = 8
-		least     = 50 * time.Millisecond // processes stand still for some milliseconds on every busy machine
-	)
-	d := m.cfg.TokenRetransmit
-	if m.cfg.Adapt && m.state == Operational && !m.tokenHeld && m.pace.took > 0 {
-		d = min(d, max(rotations*m.pace.took, least))
+func (m *Machine) startRetransmit() { m.start(timerRetransmit, m.retransmitInterval()) }
+
+// retransmitInterval is the wait for the next token. A lost one stops the whole ring, so the configured time applies only
+// while that is idle.
+func (m *Machine) retransmitInterval() time.Duration {
+	if !m.cfg.Adapt || m.expectsHold() {
+		return m.cfg.TokenRetransmit
 	}
-	m.start(timerRetransmit, d)
+	return min(m.cfg.TokenRetransmit, m.tokenOverdue())
+}
+
+// tokenOverdue is the time of some rotations.
+func (m *Machine) tokenOverdue() time.Duration {
+	const (
+		rotations  = 8
+		least      = 50 * time.Millisecond // processes stall for some milliseconds on every busy machine
+		unmeasured = 500 * time.Millisecond
+	)
+	if m.state != Operational || m.pace.took == 0 {
+		return unmeasured
+	}
+	return max(rotations*m.pace.took, least)
 }
 
 func (m *Machine) startPause() { m.start(timerPause, m.cfg.Token/5) }
@@ -125,7 +139,7 @@ func (m *Machine) expire(which timer) {
 			m.resendToken()
 		}
 	case timerJoin:
-		if m.state == Gather && !m.failSilent() {
+		if m.state == Gather {
 			m.sendJoinDelayed()
 			m.start(timerJoin, m.cfg.Join)
 		}
@@ -138,20 +152,17 @@ func (m *Machine) expire(which timer) {
 			m.consensusExpired()
 		}
 	case timerMerge:
-		if m.state == Operational && m.isRep() && len(m.apart.Shut) == 0 {
+		if m.state == Operational && m.isRep() && len(m.detector.Clique().Shut) == 0 {
 			m.sendMergeDetect()
 		}
 	case timerCall:
-		m.call()
+		m.heartbeatDue()
 	case timerSilence:
-		m.silence()
+		m.probeMembers()
+	case timerCancel:
+		m.repeatHoldCancel()
 	case timerPause:
-		m.pausedAt = 0
-		if m.now.Sub(m.lastAlive) > m.cfg.Token/2 {
-			m.pausedAt = m.now
-			m.pausedFor = m.now.Sub(m.lastAlive)
-		}
-		m.lastAlive = m.now
+		m.pause.tick(m.now, m.cfg.Token/2)
 		m.startPause()
 	}
 }
@@ -182,14 +193,26 @@ func (m *Machine) tokenLost() {
 	}
 }
 
+// pauseDetector notices that the process did not run.
+type pauseDetector struct {
+	lastAlive clock.Instant `handover:"lastAlive"`
+	pausedAt  clock.Instant `handover:"pausedAt"` // when the timer was found late, by pausedFor
+	pausedFor time.Duration `handover:"pausedFor"`
+}
+
+func (p *pauseDetector) tick(now clock.Instant, limit time.Duration) {
+	p.pausedAt = 0
+	if now.Sub(p.lastAlive) > limit {
+		p.pausedAt, p.pausedFor = now, now.Sub(p.lastAlive)
+	}
+	p.lastAlive = now
+}
+
 // paused reports whether frames that are read now may have been waiting while the process did not run. The time since the
 // last sign of life says so, or, if the timers came first this time, what they found.
-func (m *Machine) paused() (time.Duration, bool) {
-	if d := m.now.Sub(m.lastAlive); d > m.cfg.Token/2 {
+func (p *pauseDetector) paused(now clock.Instant, limit time.Duration) (time.Duration, bool) {
+	if d := now.Sub(p.lastAlive); d > limit {
 		return d, true
 	}
-	if m.pausedAt == m.now {
-		return m.pausedFor, true
-	}
-	return 0, false
+	return p.pausedFor, p.pausedAt == now
 }

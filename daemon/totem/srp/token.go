@@ -21,7 +21,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return false
 	}
 	if t.TokenSeq.LTE(m.tokenSeq) {
-		if m.cfg.CRules {
+		if !m.cfg.uses(ruleDuplicatesAreNotIdle) {
 			m.detectIdle(t.Seq)
 		}
 		m.stats.RxDuplicate++
@@ -51,7 +51,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	m.visits.record(m.now, backlog)
 	members := len(m.membersOnRing())
 	m.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.tokenTimeout())
-	m.pace.visit(&m.cfg, t, m.sinceToken(), members, backlog, &m.flow)
+	m.pace.visit(&m.cfg, t, m.sinceToken(m.now), members, backlog, &m.flow)
 	visit, window := m.pace.windows(&m.cfg)
 	allowed := m.flow.allowed(&m.cfg, t, visit, window, members, backlog)
 	if allowed > 1 && m.cfg.buggify("one message per visit") {
@@ -75,7 +75,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	sent := m.sendNew(t, allowed)
 	m.flow.update(t, served+sent)
-	m.updateTokenARU(t, previousARU)
+	m.updateTokenARU(t, previousARU, m.id)
 	if m.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
 		m.failToReceive()
 		return true
@@ -101,8 +101,10 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	m.startToken()
 	m.startRetransmit()
+	m.watchToken()
+	m.endCancel()
 	if m.isRep() && m.tokenHeld {
-		m.start(timerHold, m.cfg.Hold)
+		m.start(timerHold, m.detector.Suspicion.Hold(m.cfg.Hold))
 	}
 	m.emit(Output{Kind: TokenSent})
 	m.timers.stop(timerHeartbeat)
@@ -116,7 +118,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 func (m *Machine) detectIdle(s seq.Num) {
 	if s == m.lastSeq {
 		if m.isRep() && !m.timers.running(timerMerge) {
-			m.start(timerMerge, m.mergeInterval())
+			m.start(timerMerge, m.detector.MergeInterval(m.memb))
 		}
 		m.seqUnchanged++
 	} else {
@@ -127,29 +129,13 @@ func (m *Machine) detectIdle(s seq.Num) {
 	m.lastSeq = s
 }
 
-// updateTokenARU lowers the ring's aru to this node's, or raises it again if this node had lowered it.
-func (m *Machine) updateTokenARU(t *wire.Token, previous seq.Num) {
-	if m.aru.LT(t.ARU) || t.ARUAddr == m.id || t.ARUAddr == 0 {
-		t.ARU = m.aru
-		t.ARUAddr = m.id
-		if t.ARU == t.Seq {
-			t.ARUAddr = 0
-		}
-	}
-	if t.ARU == previous && t.ARUAddr != 0 {
-		m.aruCount++
-	} else {
-		m.aruCount = 0
-	}
-}
-
 // passToken builds the token for the next node.
 func (m *Machine) passToken(t *wire.Token, forward bool) {
 	t.NodeID = m.id
 	t.Target = m.target
 	from := len(m.control)
 	m.control = t.Append(m.control)
-	m.sendToken(m.control[from:len(m.control):len(m.control)], forward)
+	m.sendToken(m.controlFrom(from), forward)
 	if forward {
 		m.stats.OrfTokenTx++
 	}

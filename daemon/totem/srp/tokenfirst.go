@@ -36,9 +36,10 @@ func (m *Machine) tokenGoesFirst() bool {
 	return m.state == Operational && len(m.memb) > 1 && len(m.first.able) == len(m.memb)-1
 }
 
-// tellTokenFirst tells the others that this node does, at the first, eighth, 64th... visit of the token.
+// tellTokenFirst tells the others that this node does, at the first, eighth, 64th... visit of the token after the services have
+// synchronized.
 func (m *Machine) tellTokenFirst() {
-	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 {
+	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 || m.waitingTransAck {
 		return
 	}
 	m.first.visits++
@@ -49,10 +50,9 @@ func (m *Machine) tellTokenFirst() {
 	if n != 1 {
 		return
 	}
-	c := wire.NoRing(m.id)
-	from := len(m.control)
-	m.control = wire.AppendTokenFirst(c.Append(m.control), m.ring)
-	m.emit(Output{Kind: Multicast, Frame: m.control[from:len(m.control):len(m.control)]})
+	from := m.beginExtension()
+	m.control = wire.AppendTokenFirst(m.control, m.ring)
+	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
 }
 
 // hearTokenFirst takes note of what a member tells. It returns false if the frame, behind n bytes, says something else.

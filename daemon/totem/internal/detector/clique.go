@@ -1,0 +1,93 @@
+package detector
+
+import (
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/earshot"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+const (
+	// maxReport is the size of a frame with a connectivity report. It fits into one packet.
+	maxReport = 1200
+	// maxUnanswered bounds how often the interval of MERGE_DETECT is doubled.
+	maxUnanswered = 5
+)
+
+// AppendReport appends this node's view of the matrix to the frame that starts at dst[frame]. Mostly that is nothing.
+func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring Ring) []byte {
+	d.reports = d.matrix.Report(now, d.reports[:0], ring.ID, ring.Members)
+	return wire.AppendHearings(dst, frame+maxReport, d.reports)
+}
+
+// Update recomputes the clique. Because the reports of one fault arrive one by one, an exclusion takes effect only after
+// it has been unchanged for a merge interval. Its end takes effect at once.
+func (d *Detector) Update(now clock.Instant, ring Ring) {
+	a := d.matrix.Apart(now, ring.ID, ring.Members)
+	if !slices.Equal(a.Shut, d.proposed) {
+		d.proposed, d.proposedAt = a.Shut, now
+	}
+	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge {
+		d.verdict = a
+	}
+}
+
+// Clique returns the result of Update. It excludes nobody unless there is a partial partition.
+func (d *Detector) Clique() *earshot.Apart { return &d.verdict }
+
+// CliqueChanged reports whether other nodes are excluded than at its last call.
+func (d *Detector) CliqueChanged() bool {
+	changed := !slices.Equal(d.verdict.Shut, d.announced)
+	d.announced = d.verdict.Shut
+	return changed
+}
+
+// Refuses reports whether to ignore a frame with which a node would start or join a membership change. on is the ring that
+// the frame belongs to, if any.
+func (d *Detector) Refuses(from totem.NodeID, on totem.RingID) bool {
+	return slices.Contains(d.verdict.Shut, from) || slices.Contains(d.verdict.Rings, on)
+}
+
+// Invitation returns a live node of the clique that is missing from the ring, or 0. It takes the place of MERGE_DETECT,
+// which an excluded C node would answer.
+func (d *Detector) Invitation(now clock.Instant, ring Ring) totem.NodeID {
+	for _, id := range d.verdict.With {
+		if !ring.has(id) && d.matrix.Calls(now, id) && !d.HeldDown(id) {
+			return id
+		}
+	}
+	return 0
+}
+
+// NextHeartbeat returns the time until the next heartbeat of a member, or 0 for none. All members send them while one knows
+// of a live node outside the ring, and the representative while any node is missing. A node that has stopped sending JOINs
+// sends them if the commit token is late.
+func (d *Detector) NextHeartbeat(now clock.Instant, ring Ring) time.Duration {
+	var after time.Duration
+	switch {
+	case d.cfg.Off:
+	case ring.Members == nil:
+		after = d.matrix.Window / 4
+	case d.matrix.Needed(now, ring.Members):
+		after = d.matrix.Window / 8
+	case ring.ID.Rep == d.cfg.Self && d.matrix.Missing(ring.Members):
+		after = d.matrix.Window / 4
+	}
+	d.matrix.Call(now, after > 0)
+	return after
+}
+
+// MergeInterval returns the time until the next MERGE_DETECT. It grows while nothing arrives from outside the ring: if this
+// node only sends, each MERGE_DETECT interrupts the ring of C nodes, which have no hold-down.
+func (d *Detector) MergeInterval(members []totem.NodeID) time.Duration {
+	if d.cfg.Off || !d.matrix.Missing(members) {
+		return d.cfg.Merge
+	}
+	return d.cfg.Merge << min(d.unanswered, maxUnanswered)
+}
+
+// MergeDetectSent counts a MERGE_DETECT.
+func (d *Detector) MergeDetectSent() { d.unanswered++ }

@@ -1,0 +1,123 @@
+package detector
+
+import (
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/earshot"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// Config has the parameters, named as in srp.Config.
+type Config struct {
+	Self totem.NodeID
+	// Nodes are those of the nodelist, in ascending order.
+	Nodes                                     []totem.NodeID
+	Join, SendJoin, Consensus, Merge, Silence time.Duration
+	// Off makes the detector send nothing and advise nothing, like upstream.
+	Off bool
+}
+
+// Ring is the last ring that the owner has installed.
+type Ring struct {
+	ID totem.RingID
+	// Members is nil once the owner has given the ring up.
+	Members []totem.NodeID
+}
+
+func (r Ring) has(id totem.NodeID) bool { return slices.Contains(r.Members, id) }
+
+// Detector is the state of one node.
+type Detector struct {
+	cfg    Config        `handover:"-"`
+	matrix earshot.Table `handover:"ears"`
+
+	// verdict is the clique in force. proposed is what the matrix has excluded since proposedAt, and announced what the
+	// owner has logged.
+	verdict    earshot.Apart  `handover:"apart"`
+	proposed   []totem.NodeID `handover:"nextShut"`
+	proposedAt clock.Instant  `handover:"nextSince"`
+	announced  []totem.NodeID `handover:"shutTold"`
+	// unanswered counts the MERGE_DETECTs since the last frame from outside the ring.
+	unanswered int `handover:"unanswered"`
+
+	holdDown holdDown `handover:"holdDown,optional"`
+	// Suspicion starts anew in a successor process, like after any stall.
+	Suspicion Suspicion `handover:"-"`
+
+	reports []wire.Hearing `handover:"-"`
+}
+
+// Configure sets the parameters, at the start and after a reload.
+func (d *Detector) Configure(cfg Config) {
+	if cfg.Off {
+		cfg.Silence = 0
+	}
+	d.matrix.Self = cfg.Self
+	d.matrix.Listen(max(cfg.Merge, cfg.Join+cfg.SendJoin), cfg.Consensus)
+	d.matrix.Expect(cfg.Nodes, d.cfg.Nodes)
+	for _, id := range d.cfg.Nodes {
+		if !slices.Contains(cfg.Nodes, id) {
+			d.Withdrew(id)
+		}
+	}
+	d.cfg = cfg
+	d.Suspicion.configure(cfg)
+}
+
+// Running reports the time of an input, and that of the one before. A long gap in the heartbeat timer is a stall of this
+// process, which says nothing about the others.
+func (d *Detector) Running(now, before clock.Instant) {
+	if now.Sub(before) > d.matrix.Window/2 {
+		d.matrix.Slept(now)
+	}
+}
+
+// Heard takes a membership frame or heartbeat of another node, and its trailer. It reports whether that is a [wire.Suspicion].
+func (d *Detector) Heard(now clock.Instant, from totem.NodeID, member bool, trailer []byte, foreign bool) (suspicion bool) {
+	if d.cfg.Off {
+		return false
+	}
+	if !member {
+		d.unanswered = 0
+	}
+	d.matrix.Heard(now, from)
+	wire.ParseHearings(trailer, 0, foreign, func(h *wire.Hearing) { d.matrix.Take(now, h) })
+	return d.Suspicion.heard(now, from, trailer, foreign)
+}
+
+// Named takes a node that another one proposes. If it is not in the nodelist, only this node may know that it is unreachable.
+func (d *Detector) Named(id totem.NodeID) {
+	if _, listed := slices.BinarySearch(d.cfg.Nodes, id); !listed && !d.cfg.Off {
+		d.matrix.Learn(id)
+	}
+}
+
+// Left takes a node that has announced its departure. What is known of it does not apply to its next process.
+func (d *Detector) Left(id totem.NodeID) {
+	d.matrix.Forget(id)
+	d.Withdrew(id)
+}
+
+// Gathering reports that the owner has begun to send JOINs, which count as heartbeats.
+func (d *Detector) Gathering(now clock.Instant) { d.matrix.Call(now, !d.cfg.Off) }
+
+// Installed reports a new ring, and the nodes that were declared failed on the way to it.
+func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) {
+	for _, id := range members {
+		d.matrix.Know(id)
+	}
+	d.holdDown.installed(now, members, failed)
+	d.Suspicion.installed()
+}
+
+// Check calls assert for each invariant, with the description of its violation.
+func (d *Detector) Check(ring Ring, assert func(ok bool, what string)) {
+	assert(!slices.Contains(d.verdict.Shut, d.cfg.Self), "this node excludes itself")
+	assert(!slices.ContainsFunc(d.verdict.Shut, func(id totem.NodeID) bool { return slices.Contains(d.verdict.With, id) }),
+		"a node is both in the clique and excluded")
+	assert(!slices.ContainsFunc(d.holdDown.held, ring.has), "a member is in hold-down")
+	assert(!slices.Contains(d.Suspicion.lost, d.cfg.Self), "this node suspects itself")
+}

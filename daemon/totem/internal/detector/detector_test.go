@@ -1,0 +1,137 @@
+package detector
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+const (
+	ms    = time.Millisecond
+	start = clock.Instant(time.Hour)
+)
+
+type ids = []totem.NodeID
+
+func newDetector(silence time.Duration, nodes ...totem.NodeID) *Detector {
+	d := new(Detector)
+	d.Configure(Config{Self: 1, Nodes: nodes, Join: 50 * ms, Merge: 200 * ms, Consensus: 1200 * ms, Silence: silence})
+	return d
+}
+
+// partialPartition has node 1 in a ring with node 2. Node 4 receives nothing from node 1. Node 3 has full connectivity,
+// and was last alive some time ago.
+func partialPartition(ago time.Duration) (*Detector, Ring, clock.Instant) {
+	d, now := newDetector(0), start.Add(3*time.Second)
+	d.Gathering(start)
+	d.Installed(start, ids{1, 2}, nil)
+	for at := start; at <= now.Add(-ago); at = at.Add(100 * ms) {
+		d.Heard(at, 3, false, nil, false)
+	}
+	reports := []wire.Hearing{{Node: 3, Age: ago, Calling: time.Minute}, {Node: 4, Calling: time.Minute, Deaf: ids{1}}}
+	d.Heard(now, 2, true, wire.AppendHearings(nil, maxReport, reports), false)
+	return d, Ring{ID: totem.RingID{Rep: 1, Seq: 5}, Members: ids{1, 2}}, now
+}
+
+func TestExclusionIsDelayed(t *testing.T) {
+	d, ring, now := partialPartition(0)
+	if d.Update(now, ring); d.Refuses(4, totem.RingID{}) || d.CliqueChanged() {
+		t.Error("node 4 is excluded at the first report")
+	}
+	if d.Update(now.Add(200*ms), ring); !d.Refuses(4, totem.RingID{}) || d.Refuses(3, totem.RingID{}) || !d.CliqueChanged() || d.CliqueChanged() {
+		t.Errorf("after a merge interval the clique is %+v", d.Clique())
+	}
+}
+
+// A node that has just died is still in the clique, and must not interrupt the ring.
+func TestOnlyLiveNodesAreInvited(t *testing.T) {
+	for ago, want := range map[time.Duration]totem.NodeID{0: 3, 700 * ms: 0} {
+		d, ring, now := partialPartition(ago)
+		d.Update(now, ring)
+		now = now.Add(200 * ms)
+		if d.Update(now, ring); !slices.Contains(d.Clique().With, 3) || d.Invitation(now, ring) != want {
+			t.Errorf("last alive %v ago: clique %v, invitation for %d", ago, d.Clique().With, d.Invitation(now, ring))
+		}
+	}
+}
+
+func TestHoldDown(t *testing.T) {
+	for name, row := range map[string]struct {
+		before, after func(*Detector)
+		held          bool
+	}{
+		"silent, and so dead": {func(*Detector) {}, func(*Detector) {}, false},
+		"alive":               {func(d *Detector) { d.Contacted(3) }, func(*Detector) {}, true},
+		"announced its exit":  {func(d *Detector) { d.Left(3); d.Contacted(3) }, func(*Detector) {}, false},
+		"acknowledges us":     {func(d *Detector) { d.Contacted(3) }, func(d *Detector) { d.Acknowledged(3) }, false},
+		"early heartbeat":     {func(d *Detector) { d.Contacted(3) }, func(d *Detector) { d.Heartbeat(start.Add(time.Second), 3) }, true},
+		"later heartbeat":     {func(d *Detector) { d.Contacted(3) }, func(d *Detector) { d.Heartbeat(start.Add(2*time.Second), 3) }, false},
+		"another ring":        {func(d *Detector) { d.Contacted(3) }, func(d *Detector) { d.Installed(start.Add(time.Minute), ids{1}, ids{2}) }, true},
+		"a ring with it":      {func(d *Detector) { d.Contacted(3) }, func(d *Detector) { d.Installed(start.Add(time.Minute), ids{1, 3}, nil) }, false},
+	} {
+		d := newDetector(0, 1, 2, 3)
+		row.before(d)
+		d.Installed(start, ids{1, 2}, ids{3})
+		if row.after(d); d.HeldDown(3) != row.held {
+			t.Errorf("%s: held down: %v", name, !row.held)
+		}
+	}
+}
+
+// timeline is when node 5 was first asked for a JOIN, presumed lost and declared failed; 0 is never.
+type timeline struct{ gather, lost, failed time.Duration }
+
+// observe runs a probe of three seconds in a ring of five, in which node 5 is silent. The other nodes send what reports has.
+func observe(reports map[totem.NodeID]wire.Suspicion, committing bool, stallAt time.Duration) (got timeline) {
+	d := newDetector(time.Second, 1, 2, 3, 4, 5)
+	first := func(field *time.Duration, now clock.Instant, happened bool) {
+		if happened && *field == 0 {
+			*field = now.Sub(start)
+		}
+	}
+	for now := start; now < start.Add(3*time.Second); {
+		for id := totem.NodeID(2); id <= 4; id++ {
+			var trailer []byte
+			if r, ok := reports[id]; ok {
+				trailer = r.Append(nil)
+			}
+			d.Heard(now, id, true, trailer, false)
+		}
+		v := d.Suspicion.Tick(now, ids{1, 2, 3, 4, 5}, committing)
+		first(&got.gather, now, v.Gather)
+		first(&got.lost, now, slices.Equal(d.Suspicion.Lost(), ids{5}))
+		first(&got.failed, now, slices.Equal(v.Failed, ids{5}))
+		if now = v.Next; now.Sub(start) == stallAt {
+			now = now.Add(time.Second)
+		}
+	}
+	return got
+}
+
+func TestSuspicion(t *testing.T) {
+	agrees, denies, abstains := wire.Suspicion{Observing: true, Suspects: ids{5}}, wire.Suspicion{Observing: true}, wire.Suspicion{}
+	usual := timeline{600 * ms, 800 * ms, 1000 * ms}
+	type reports = map[totem.NodeID]wire.Suspicion
+	for name, row := range map[string]struct {
+		reports    reports
+		committing bool
+		stallAt    time.Duration
+		want       timeline
+	}{
+		"all agree":             {reports: reports{2: agrees, 3: agrees, 4: agrees}, want: usual},
+		"one was stalled":       {reports: reports{2: agrees, 3: agrees, 4: abstains}, want: usual},
+		"too few have observed": {reports: reports{2: agrees, 3: abstains, 4: abstains}, want: timeline{600 * ms, 800 * ms, 0}},
+		"one receives from it":  {reports: reports{2: agrees, 3: agrees, 4: denies}},
+		"only C nodes":          {want: usual},
+		"a C node may commit":   {committing: true},
+		"this node is stalled":  {reports: reports{2: agrees, 3: agrees, 4: agrees}, stallAt: 500 * ms, want: timeline{2100 * ms, 2300 * ms, 2500 * ms}},
+	} {
+		if got := observe(row.reports, row.committing, row.stallAt); got != row.want {
+			t.Errorf("%s: got %v, want %v", name, got, row.want)
+		}
+	}
+}

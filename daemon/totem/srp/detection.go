@@ -1,0 +1,156 @@
+package srp
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/earshot"
+	"github.com/corosync-go/corosync/daemon/totem/internal/detector"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// This file feeds the failure detector, sends its heartbeats and follows its advice. The advice has only two effects on the
+// membership protocol: a frame of another ring is ignored, or a node is added to the proc or failed set.
+
+func (m *Machine) configureDetector() {
+	c := &m.cfg
+	m.detector.Configure(detector.Config{
+		Self: c.NodeID, Nodes: c.Nodes, Off: !c.uses(ruleDetector),
+		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Silence: c.Silence,
+	})
+}
+
+// lastRing is the ring that this node is on, or was on last.
+func (m *Machine) lastRing() detector.Ring {
+	switch {
+	case m.state == Operational:
+		return detector.Ring{ID: m.ring, Members: m.memb}
+	case m.oldSaved:
+		return detector.Ring{ID: m.oldRing}
+	}
+	return detector.Ring{ID: m.ring}
+}
+
+// hear takes a JOIN, MERGE_DETECT or heartbeat.
+func (m *Machine) hear(from totem.NodeID, trailer []byte, foreign bool) {
+	if from == m.id || m.detector.Heard(m.now, from, m.memb.has(from), trailer, foreign) {
+		return
+	}
+	m.followClique()
+	if m.state != Operational {
+		return
+	}
+	if !m.timers.running(timerCall) {
+		m.scheduleHeartbeat()
+	}
+	if !m.memb.has(from) {
+		m.hastenMergeDetect()
+	}
+}
+
+// admits reports whether a frame of another ring may start or extend a membership change.
+func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
+	m.detector.Contacted(from)
+	return !m.detector.Refuses(from, on) && (m.proc.has(from) || !m.detector.HeldDown(from))
+}
+
+// followClique applies the clique rule.
+func (m *Machine) followClique() {
+	m.detector.Update(m.now, m.lastRing())
+	clique := m.detector.Clique()
+	if m.state == Operational && m.detector.CliqueChanged() {
+		m.announceClique(clique)
+	}
+	if m.state == Gather && !m.failed.hasAll(clique.Shut) {
+		m.enterGather(ReasonMergeGather)
+	}
+}
+
+func (m *Machine) announceClique(clique *earshot.Apart) {
+	const mostPairs = 8
+	if len(clique.Shut) == 0 {
+		m.emit(Output{Kind: Unheard})
+		m.emit(Output{Kind: Notice, Text: "Partial partition resolved: all nodes receive traffic from each other again."})
+		return
+	}
+	var pairs []string
+	for _, p := range clique.Pairs[:min(len(clique.Pairs), mostPairs)] {
+		pairs = append(pairs, fmt.Sprintf("node %d receives no traffic from node %d", p[0], p[1]))
+	}
+	if more := len(clique.Pairs) - mostPairs; more > 0 {
+		pairs = append(pairs, fmt.Sprintf("and %d more", more))
+	}
+	text := strings.Join(pairs, ", ")
+	m.emit(Output{Kind: Unheard, Text: text})
+	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Partial partition: %s. Restricting membership to%s.", text, list("", clique.With))})
+}
+
+// scheduleHeartbeat starts or stops the heartbeats that fill the connectivity matrix. In GATHER, JOINs take their place.
+func (m *Machine) scheduleHeartbeat() {
+	if after := m.detector.NextHeartbeat(m.now, m.lastRing()); after > 0 {
+		m.start(timerCall, after)
+		return
+	}
+	m.timers.stop(timerCall)
+	m.followClique()
+}
+
+func (m *Machine) heartbeatDue() {
+	m.followClique()
+	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.state == Operational {
+		m.proc.add(id)
+		m.enterGather(ReasonMergeOperational)
+		return
+	}
+	from := m.beginExtension()
+	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
+	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+	m.scheduleHeartbeat()
+}
+
+// beginExtension starts a frame that upstream ignores, and returns its offset in m.control.
+func (m *Machine) beginExtension() int {
+	from, c := len(m.control), wire.NoRing(m.id)
+	m.control = c.Append(m.control)
+	return from
+}
+
+// watchToken restarts silence_timeout at a token.
+func (m *Machine) watchToken() {
+	if s := &m.detector.Suspicion; s.Enabled() {
+		m.timers[timerSilence] = s.Token(m.now)
+	}
+}
+
+// probeMembers runs while the token is overdue or the ring has been given up.
+func (m *Machine) probeMembers() {
+	s := &m.detector.Suspicion
+	if !s.Enabled() {
+		return
+	}
+	// A representative without the key holds the token for longer, and a lost token is retransmitted late.
+	onlyHeld := !s.Probing() && m.state == Operational && m.tokenHeld
+	if onlyHeld {
+		m.cancelHold()
+	}
+	m.scratch.setMinus(m.proc, m.failed)
+	v := s.Tick(m.now, m.scratch, m.state == Commit || m.state == Recovery || m.state == Gather && m.agreed())
+	m.timers[timerSilence] = v.Next
+	if v.Heartbeat != nil && !onlyHeld {
+		from := m.beginExtension()
+		m.control = v.Heartbeat.Append(m.control)
+		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+	}
+	if v.Gather && m.state == Operational {
+		m.log.Noticef("No token for %d ms: probing all members.", m.now.Sub(m.tokenAt).Milliseconds())
+		m.emit(Output{Kind: CheckInterfaces})
+		m.enterGather(ReasonTokenLostOperational)
+		m.stats.OperationalTokenLost++
+	}
+	if len(v.Failed) > 0 {
+		m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.cfg.Silence.Milliseconds(), list("", v.Failed))
+		m.failed.addAll(v.Failed)
+		m.enterGather(ReasonConsensusTimeout)
+	}
+}
