@@ -11,6 +11,10 @@ import (
 // majority is the smallest number of votes that is more than half of n.
 func majority(n uint32) uint32 { return n/2 + 1 }
 
+// maxLoggedNodes bounds the table that each computation logs. A synchronization computes once per node, and the flight
+// recorder keeps debug lines.
+const maxLoggedNodes = 32
+
 // compute returns the quorum and the votes that count towards it, without changing anything.
 //
 // The votes of the quorum device count while this node's device casts them. maxExpected, if not zero, replaces the highest
@@ -20,8 +24,10 @@ func (e *Engine) compute(allowDecrease bool, maxExpected uint32) (quorum, total 
 		maxExpected = max(e.evBarrier, maxExpected)
 	}
 	var highest, count uint32
-	for _, n := range e.nodes {
-		e.log.Debugf("node %d state=%d, votes=%d, expected=%d", n.id, n.state, n.votes, n.expected)
+	if len(e.nodes) <= maxLoggedNodes {
+		for _, n := range e.nodes {
+			e.log.Debugf("node %d state=%d, votes=%d, expected=%d", n.id, n.state, n.votes, n.expected)
+		}
 	}
 	e.eachMember(func(n *node) {
 		highest = max(highest, n.expected)
