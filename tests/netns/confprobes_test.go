@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/knet/packet"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
@@ -177,6 +178,15 @@ func confKnetProbes() []confProbe {
 	inline := strings.TrimSuffix(string(confSecrets["inline"]), "\x00")
 	return []confProbe{
 		{key: "totem.knet_pmtud_interval", on: confKnet(1), value: "5", within: 0.5, timed: true, long: true, see: (*confLab).discoveryInterval},
+		{key: "totem.knet_relay", on: confKnet(1), value: "off", see: func(l *confLab) string {
+			return l.first(nil, func(p confPacket) string {
+				if !p.knet(1, packet.Ping) {
+					return ""
+				}
+				ping, _ := packet.ParsePing(p.payload)
+				return confChoose(ping.Relays, "auto", "off")
+			})
+		}},
 		{key: "totem.crypto_cipher", on: signed, value: "aes128", see: protection(0)},
 		{key: "totem.crypto_hash", on: confKnet(1), value: "sha512", see: protection(1)},
 		{key: "totem.secauth", on: confKnet(1), value: "on", means: confMeans{"off": "none none none", "on": "aes256 sha256 authkey"},

@@ -210,7 +210,7 @@ func (l *confLab) visitsUntil(event func(confPacket) bool) (text string) {
 
 // cancelsHold reports whether the token keeps rotating while a retransmission is pending.
 func (l *confLab) cancelsHold() string {
-	// Without that, each message of the sender, one a second, causes some 30 rotations.
+	// Without that, each message of the sender, one a second, causes some 30 rotations, and the receiver 300 more.
 	const many = 600
 	most := 0
 	l.loseMessage(4*time.Second, func(_ confPacket, visits int) bool {

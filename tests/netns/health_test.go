@@ -181,7 +181,7 @@ func TestAdvice(t *testing.T) {
 			n3.Exec("corosync-cmapctl", "-C", "schedmiss")
 			l.clears(n1, "late")
 		}},
-		"paths": {opt: Options{Transport: Knet, Links: 2}, long: true, run: func(l *incidentLab, n1, n3 *Node) {
+		"paths": {opt: Options{Transport: Knet, Links: 2, Totem: []KV{{Key: "knet_relay", Value: "off"}}}, long: true, run: func(l *incidentLab, n1, n3 *Node) {
 			n3.DropInbound(DropRule{From: n1.IP(1), Percent: 20})
 			l.finds(n1, "link-lossy", "error counters")
 			n3.DropInbound(DropRule{From: n1.IP(0), Percent: 100}, DropRule{From: n1.IP(1), Percent: 100})

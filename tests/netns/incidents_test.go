@@ -184,6 +184,9 @@ var faults = []struct {
 	}},
 	{"partial partition", ipcmsg.CausePartialPartition, false, func(l *incidentLab, n *Node) {
 		peer := l.Node(n.ID%len(l.Nodes) + 1)
+		for _, ours := range l.ours() { // a relay would mask it
+			ours.Exec("corosync-cmapctl", "-s", "totem.knet_relay", "str", "off")
+		}
 		n.DropInbound(DropRule{From: peer.IP(0), Percent: 100})
 		peer.DropInbound(DropRule{From: n.IP(0), Percent: 100})
 		l.ours()[0].WaitLog("A new membership", len(l.ours()[0].ReadLog()), patience)

@@ -15,8 +15,14 @@ import (
 // doubledMax is how long two nodes of different rings may both say that they are quorate, with a token timeout of a second.
 const doubledMax = time.Second
 
-// wholeMax is how long the nodes may take to form one ring when all hear each other again. It takes half a second on a quiet machine.
-const wholeMax = 10 * time.Second
+// settling has the limits for the new rings of a node, for those in the second half, and for the merge after the repair.
+type settling struct {
+	rings, late int
+	whole       time.Duration
+}
+
+// The long tests have the machine to themselves. Among other tests, a node can be silent for a second.
+var quietMachine, busyMachine = settling{3, 0, 2 * time.Second}, settling{6, 2, 10 * time.Second}
 
 // askEvery is the interval in milliseconds at which each node is asked whether it is quorate.
 const askEvery = "150"
@@ -35,9 +41,9 @@ const askEvery = "150"
 // with three of ours, is measured beside, not judged: COROSYNC_LONG_TESTS=1 runs all, for a minute each.
 func TestPartialNetworks(t *testing.T) {
 	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
-	last := 14 * time.Second
+	last, limits := 14*time.Second, busyMachine
 	if long {
-		last = time.Minute
+		last, limits = time.Minute, quietMachine
 	}
 	for _, fault := range []struct {
 		name string
@@ -58,13 +64,13 @@ func TestPartialNetworks(t *testing.T) {
 				}
 				Need(t, "corosync-quorumtool")
 				t.Parallel()
-				partialNetwork(t, daemons, fault.name, fault.cuts, last)
+				partialNetwork(t, daemons, fault.name, fault.cuts, last, limits)
 			})
 		}
 	}
 }
 
-func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time.Duration) {
+func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time.Duration, limits settling) {
 	opt := Options{Nodes: 4}
 	for _, d := range daemons {
 		if d == 'c' {
@@ -113,11 +119,10 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 	if longest > doubledMax {
 		t.Errorf("two nodes of different rings both say for %v that they are quorate", longest)
 	}
-	// A machine that is busy with other things can make a node silent for a second.
-	if mostMax, lateMax := 6, 2; most > mostMax || late > lateMax {
-		t.Errorf("%d new rings, %d of them in the second half; %d and %d are allowed", most, late, mostMax, lateMax)
+	if most > limits.rings || late > limits.late {
+		t.Errorf("%d new rings, %d of them in the second half; %d and %d are allowed", most, late, limits.rings, limits.late)
 	}
-	if whole > wholeMax {
+	if whole > limits.whole {
 		t.Errorf("one ring %v after the network is whole", whole)
 	}
 	if name == "pair" && !strings.Contains(said, "node 1 receives no traffic from node 2") {
