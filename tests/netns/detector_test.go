@@ -153,7 +153,7 @@ func TestFiveKilled(t *testing.T) {
 		within time.Duration
 	}{{64, 3 * time.Second}, {128, 15 * time.Second}} {
 		t.Run(fmt.Sprint(row.nodes), func(t *testing.T) {
-			c := New(t, encryptedKnet(t, row.nodes))
+			c := New(t, encryptedKnet(t, row.nodes, KV{"knet_pmtud_interval", "30"})) // the default; the lab sets 5
 			synced := func(nodes []*Node, begin time.Time) time.Duration {
 				for {
 					time.Sleep(time.Second) // reading the logs competes with the daemons

@@ -35,7 +35,7 @@ var serviceMutants = []codeMutant{
 	{name: "a process id is taken while its leave is under way", file: "engine/cpg/lib.go", by: "TestProcessIDReusedWhileTheQueueStands", slow: true, edits: []edit{
 		{"	if e.departing[leave{pid: r.PID, group: name}] > 0 {", "	if !MUTANT && e.departing[leave{pid: r.PID, group: name}] > 0 {"}}},
 
-	{name: "quorum is lost at the end of a synchronisation only", file: fileVoteLoss, by: "TestMuteNodeHearsOfItsLoss", edits: []edit{
+	{name: "quorum is lost at the end of a synchronisation only", file: fileVoteLoss, in: "engine/votequorum", by: "TestLossesCountAtOnce", edits: []edit{
 		{"	e.around = append(e.around[:0], nodes...)\n", "	if MUTANT {\n		return\n	}\n	e.around = append(e.around[:0], nodes...)\n"}}},
 	{name: "a node without a ring keeps its quorum", file: fileVoteLoss, in: "engine/votequorum", by: "TestLossesCountAtOnce", edits: []edit{
 		{"	e.tellDue()\n	e.weigh(nodes)\n", "	e.tellDue()\n	if !MUTANT {\n		e.weigh(nodes)\n	}\n"}}},

@@ -60,6 +60,7 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 	if !m.store(q, in, frame) {
 		return
 	}
+	m.timers.stop(timerCancel) // the token is moving
 	m.high = seq.Max(m.high, in.Seq)
 	m.updateARU(q)
 	if m.state == Recovery {

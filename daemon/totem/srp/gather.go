@@ -69,6 +69,14 @@ func (m *Machine) consensusTimeout() time.Duration {
 	return m.cfg.Consensus + time.Duration(m.rnd.Int63n(int64(m.cfg.Consensus/4)+1))
 }
 
+// joinInterval is longer once all have agreed. In a large ring, further JOINs mostly delay the commit token.
+func (m *Machine) joinInterval() time.Duration {
+	if slow := 3 * m.cfg.Join; m.cfg.Adapt && m.cfg.SendJoin > 0 && slow <= m.cfg.Consensus/10 && m.agreed() {
+		return slow
+	}
+	return m.cfg.Join
+}
+
 // sendJoinDelayed sends a JOIN, after a random delay if one is configured: large clusters do not start all at once then. A
 // delay that is running already stays; the JOIN will tell what is known at its end.
 func (m *Machine) sendJoinDelayed() {

@@ -141,7 +141,7 @@ func (m *Machine) expire(which timer) {
 	case timerJoin:
 		if m.state == Gather {
 			m.sendJoinDelayed()
-			m.start(timerJoin, m.cfg.Join)
+			m.start(timerJoin, m.joinInterval())
 		}
 	case timerSendJoin:
 		if m.state == Gather {

@@ -70,7 +70,7 @@ func (d *Detector) NextHeartbeat(now clock.Instant, ring Ring) time.Duration {
 	switch {
 	case d.cfg.Off:
 	case ring.Members == nil:
-		after = d.matrix.Window / 4
+		after = d.matrix.Window / 2
 	case d.matrix.Needed(now, ring.Members):
 		after = d.matrix.Window / 8
 	case ring.ID.Rep == d.cfg.Self && d.matrix.Missing(ring.Members):
