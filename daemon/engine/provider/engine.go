@@ -19,6 +19,8 @@ const (
 	questionsPerTimeout = 4
 	// noticeDelay is how long clients are not told of a loss by themselves while the membership changes: see votequorum.
 	noticeDelay = 50 * time.Millisecond
+	// answerGrace is how long a pending loss waits for the answer about a new ring, which may restore quorum. It waits once only.
+	answerGrace = noticeDelay / 2
 )
 
 // Engine is the quorum provider as the daemon sees it.
@@ -50,6 +52,8 @@ type Engine struct {
 	silentAt clock.Instant `handover:"silentAt"` // the open question has been open for too long
 	tellAt   clock.Instant `handover:"tellAt"`   // tell clients of a loss
 	alarm    service.Timer
+
+	graceUsed bool `handover:"-"` // tellAt has been postponed by answerGrace
 }
 
 // decision is what clients that follow the quorum have heard.
@@ -140,6 +144,12 @@ func (e *Engine) renew(q ipcmsg.ProviderQuestion) {
 	e.about, e.changing, e.known = q, true, false
 	e.first = q.Number + 1
 	e.ask()
+	switch grace := e.api.Now().Add(answerGrace); {
+	case e.tellAt == 0:
+		e.graceUsed = false
+	case !q.Forming && !e.graceUsed && e.tellAt.Before(grace):
+		e.tellAt, e.graceUsed = grace, true
+	}
 	if e.told.quorate && e.tellAt == 0 {
 		e.tellAt = e.askAt
 	}

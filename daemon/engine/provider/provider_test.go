@@ -122,6 +122,31 @@ func TestLossWithoutRing(t *testing.T) {
 	p.expect("no more", false)
 }
 
+// A ring forms just before a loss would be reported. The loss is not attributed to that ring before the provider can answer.
+func TestPendingLossWaitsForNewRing(t *testing.T) {
+	pending := func() *program {
+		p := newProgram(t)
+		p.c.Form(1, 2)
+		p.say(true)
+		p.expect("start", true, false, true)
+		p.api.Router.Remaining([]totem.NodeID{1})
+		p.say(false)
+		p.c.Advance(noticeDelay - 2*time.Millisecond)
+		p.c.Form(1, 3)
+		p.c.Advance(answerGrace / 2)
+		p.expect("no answer yet", false)
+		return p
+	}
+	p := pending()
+	p.say(true)
+	p.expect("quorum is restored", true, true)
+
+	p = pending()
+	p.c.Form(1, 2, 3)
+	p.c.Advance(answerGrace / 2)
+	p.expect("a further ring does not postpone the loss again", false, false)
+}
+
 func TestSilence(t *testing.T) {
 	p := newProgram(t)
 	p.c.Form(1, 2, 3)
