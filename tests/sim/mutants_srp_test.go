@@ -52,7 +52,7 @@ var srpMutants = []codeMutant{
 	{name: "ring numbers have an end", file: fileGather, by: "TestForgedRingNumber", edits: []edit{
 		{"return int64(a-b) > 0 }", "\n	if MUTANT {\n		return a > b\n	}\n	return int64(a-b) > 0\n}"}}},
 
-	{name: "who has less is not helped", file: fileOldRing, seeds: 100, slow: true, edits: []edit{
+	{name: "who has less is not helped", file: fileOldRing, seeds: 300, slow: true, edits: []edit{
 		{"seen[i].ARU.LT(high) {", "seen[i].ARU.LT(high) && !MUTANT {"}}},
 	{name: "nothing is recovered", file: fileRecovery, seeds: 30, edits: []edit{
 		{"		if it := m.recoverable(s); it != nil {", "		if it := m.recoverable(s); it != nil && !MUTANT {"}}},
@@ -68,7 +68,7 @@ var srpMutants = []codeMutant{
 			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})\n	}\n"}}},
 	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, edits: []edit{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
-	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 100, slow: true, edits: []edit{
+	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 300, slow: true, edits: []edit{
 		{"	m.deliverBehindGaps(m.oldHigh)\n", "	if !MUTANT {\n		m.deliverBehindGaps(m.oldHigh)\n	}\n"}}},
 	{name: "nodes that left are said to join", file: fileOperational, seeds: 20, edits: []edit{
 		{"	m.waitingTransAck = true\n", "	m.waitingTransAck = true\n	if MUTANT {\n		joined = left\n	}\n"}}},
