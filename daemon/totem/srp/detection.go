@@ -86,7 +86,7 @@ func (m *Machine) announceClique(clique *earshot.Apart) {
 	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Partial partition: %s. Restricting membership to%s.", text, list("", clique.With))})
 }
 
-// scheduleHeartbeat starts or stops the heartbeats that fill the connectivity matrix. In GATHER, JOINs take their place.
+// scheduleHeartbeat starts or stops the heartbeats that fill the connectivity matrix. In GATHER, JOINs replace them.
 func (m *Machine) scheduleHeartbeat() {
 	if after := m.detector.NextHeartbeat(m.now, m.lastRing()); after > 0 {
 		m.start(timerCall, after)

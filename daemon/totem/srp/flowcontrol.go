@@ -6,7 +6,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// flowState limits what a token visit sends: section 8 of the paper, with windows that adapt. It starts anew with each ring.
+// flowState limits what a token visit sends: section 8 of the paper, with windows that adapt. It is reset for each ring.
 type flowState struct {
 	flow      flowControl   `handover:"flow"`
 	pace      pace          `handover:"pace"`

@@ -203,7 +203,7 @@ func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
 		}
 		m.noteLeave(j)
 		if m.state == Recovery && m.cfg.uses(ruleForgetOldFailures) && !p.failed.hasAll(m.failed) {
-			// All members had the same lists, so one with fewer failures has installed this ring and begun anew.
+			// All members had the same lists, so one with fewer failures has installed this ring and started a new GATHER.
 			m.proc = append(m.proc[:0], m.newMemb...)
 			m.failed = m.failed[:0]
 		}

@@ -56,7 +56,7 @@ func (r *recoveryState) fillCommitEntry(delivered seq.Num) {
 }
 
 // findTransitional computes the transitional set from the complete commit token. Unless all of it has the same messages,
-// those after low have to be sent again.
+// those after low have to be retransmitted.
 func (r *recoveryState) findTransitional(oldMembers nodeSet) (low seq.Num, complete bool) {
 	r.trans, low, complete = r.trans[:0], r.oldHigh, true
 	for i, id := range r.commit.Addrs {

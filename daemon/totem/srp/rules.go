@@ -24,7 +24,7 @@ const (
 	// ruleJitterConsensus: after a short-lived ring the consensus timeout is up to a quarter longer. Otherwise two nodes
 	// can miss each other in lockstep, each in GATHER while the other has just formed a ring alone.
 	ruleJitterConsensus
-	// ruleRecoverOnce: a message that another member has recovered is not sent again. Otherwise the copies can exceed the
+	// ruleRecoverOnce: a message that another member has recovered is not retransmitted. Otherwise the copies can exceed the
 	// queue of the new ring, and the recovery never ends.
 	ruleRecoverOnce
 	// ruleBoundedRecovery: each recovery counts its rotations from zero, and one that makes no progress is abandoned.

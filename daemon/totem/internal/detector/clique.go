@@ -51,7 +51,7 @@ func (d *Detector) Refuses(from totem.NodeID, on totem.RingID) bool {
 	return slices.Contains(d.verdict.Shut, from) || slices.Contains(d.verdict.Rings, on)
 }
 
-// Invitation returns a live node of the clique that is missing from the ring, or 0. It takes the place of MERGE_DETECT,
+// Invitation returns a live node of the clique that is missing from the ring, or 0. It replaces MERGE_DETECT,
 // which an excluded C node would answer.
 func (d *Detector) Invitation(now clock.Instant, ring Ring) totem.NodeID {
 	for _, id := range d.verdict.With {

@@ -44,7 +44,7 @@ type Detector struct {
 	unanswered int `handover:"unanswered"`
 
 	holdDown holdDown `handover:"holdDown,optional"`
-	// Suspicion starts anew in a successor process, like after any stall.
+	// Suspicion restarts in a successor process, as after any stall.
 	Suspicion Suspicion `handover:"-"`
 
 	reports []wire.Hearing `handover:"-"`
