@@ -14,6 +14,10 @@ func TestRefusedReloadChangesNothing(t *testing.T) {
 	plain := withNodes(2, "")
 	for reason, conf := range map[string]string{
 		"Missing closing brace":       "totem {\n",
+		"may be empty":                "",
+		"no totem section":            plain[strings.Index(plain, "nodelist"):],
+		"lists no nodes":              plain[:strings.Index(plain, "nodelist")],
+		"Nodeid 4 appears twice":      strings.Replace(withNodes(5, ""), "nodeid: 5", "nodeid: 4", 1),
 		"token timeout":               withNodes(2, "token: 5"),
 		"requires crypto_hash":        withNodes(2, "crypto_cipher: aes256"),
 		"Could not open /missing":     withNodes(2, "secauth: on\nkeyfile: /missing"),

@@ -144,6 +144,9 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		log.Errorf("%s: %s", what, err)
 		return nil, err
 	}
+	if err := c.complete(); err != nil {
+		return fail("Configuration is not valid", err)
+	}
 	const links = "Cannot configure new interface definitions"
 	if err := next.readInterfaces(m, true); err != nil {
 		return fail(links, err)
@@ -167,7 +170,7 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 	if err := next.Crypto.read(m, c.env); err != nil {
 		return fail("Crypto configuration is not valid", err)
 	}
-	if err := errors.Join(next.validateLive(m)...); err != nil {
+	if err := errors.Join(append(next.validateLive(m), next.duplicateIDs(m)...)...); err != nil {
 		return fail("Configuration is not valid", err)
 	}
 	next.Totem.ConfigVersion, _ = m.GetUint64("totem.config_version")
@@ -187,6 +190,18 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		next.LocalNo = pos
 	}
 	return &next, nil
+}
+
+// complete refuses a file without a section that every start needs, such as one that is still being written. Applying it would
+// remove every link, or turn encryption off.
+func (c *Candidate) complete() error {
+	if !c.m.Has("totem.version") {
+		return errors.New("the file has no totem section with a version; it may be empty or incomplete")
+	}
+	if len(readNodes(c.m)) == 0 {
+		return errors.New("the file lists no nodes; it may be incomplete")
+	}
+	return nil
 }
 
 // addressChanges describes new addresses and transports on links that stay. A reload cannot apply them.

@@ -91,9 +91,13 @@ func (n *Node) TryTimeout(d time.Duration, input string, argv ...string) (string
 	return out.String(), err
 }
 
-// WriteConf replaces the node's corosync.conf.
+// WriteConf replaces the node's corosync.conf atomically, because the daemon may still be reading it for an earlier reload.
 func (n *Node) WriteConf(text string) error {
-	return os.WriteFile(filepath.Join(n.dir, "etc/corosync.conf"), []byte(text), 0o644)
+	path := filepath.Join(n.dir, "etc/corosync.conf")
+	if err := os.WriteFile(path+".new", []byte(text), 0o644); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path)
 }
 
 // ReadLog returns the daemon's log file.
