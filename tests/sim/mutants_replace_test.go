@@ -18,6 +18,6 @@ var replaceMutants = []codeMutant{
 		{"		if cl := clients[id]; cl != nil {\n", "		if cl := clients[id]; cl != nil && !MUTANT {\n"}}},
 	{name: "votes are not handed over", file: "engine/votequorum/handover.go", plan: "replaced", seeds: 50, edits: []edit{
 		{"	e.handNodes(s)\n", "	if !MUTANT {\n		e.handNodes(s)\n	}\n"}}},
-	{name: "a decision on votes is not waited for any more", file: "engine/votequorum/handover.go", plan: "replaced", seeds: 300, slow: true, edits: []edit{
+	{name: "a decision on votes is not waited for any more", file: "engine/votequorum/handover.go", in: "engine/votequorum", by: "TestUpgradeKeepsAgreementDeadline", edits: []edit{
 		{"	e.agreement.resume(e.api, e.agreementExpired)\n", "	if !MUTANT {\n		e.agreement.resume(e.api, e.agreementExpired)\n	}\n"}}},
 }
