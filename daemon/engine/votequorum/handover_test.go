@@ -19,7 +19,7 @@ func TestUpgradeKeepsAgreementDeadline(t *testing.T) {
 	saved := handover.Save()
 	e.Hand(saved, nil)
 	e.agreement.stop() // the timer ends with the old process
-	restored, err := handover.Restore(saved.Bytes(), nil)
+	restored, err := handover.Open(saved.Bytes(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
