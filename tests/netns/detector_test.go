@@ -145,13 +145,15 @@ func (n *Node) received(sum map[string]int, sign int) map[string]int {
 	return sum
 }
 
-// Five daemons of a large ring are killed together, and their crash notifiers report it. That costs one membership
-// change. Its duration is only logged: with all daemons on one machine, it measures the CPUs.
+// Five daemons of a large ring are killed together, and their crash notifiers report it. That costs one membership change.
 func TestFiveKilled(t *testing.T) {
 	needTime(t)
-	for _, size := range []int{64, 128} {
-		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			c := New(t, encryptedKnet(t, size, KV{Key: "knet_pmtud_interval", Value: "30"})) // the default; the lab sets 5
+	for _, row := range []struct {
+		nodes  int
+		within time.Duration
+	}{{64, 3 * time.Second}, {128, 15 * time.Second}} {
+		t.Run(fmt.Sprint(row.nodes), func(t *testing.T) {
+			c := New(t, encryptedKnet(t, row.nodes, KV{Key: "knet_pmtud_interval", Value: "30"})) // the default; the lab sets 5
 			synced := func(nodes []*Node, begin time.Time) time.Duration {
 				for {
 					time.Sleep(time.Second) // reading the logs competes with the daemons
@@ -170,7 +172,7 @@ func TestFiveKilled(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			var victims, survivors []*Node
 			for i, n := range c.Nodes {
-				if i%(size/5+1) == 0 {
+				if i%(row.nodes/5+1) == 0 {
 					victims = append(victims, n)
 				} else {
 					survivors = append(survivors, n)
@@ -184,8 +186,8 @@ func TestFiveKilled(t *testing.T) {
 			took := synced(survivors, begin)
 			rings := ringsFormed(survivors[0]) - before
 			t.Logf("synchronized without %d nodes after %v; one node received %v", len(victims), took, survivors[0].received(packets, 1))
-			if rings != 1 {
-				t.Errorf("%d new rings, want 1", rings)
+			if rings != 1 || took > row.within {
+				t.Errorf("%d new rings after %v, want 1 within %v", rings, took, row.within)
 			}
 			for _, n := range survivors {
 				n.Proc().Signal(unix.SIGSTOP) // no further rings during the teardown
