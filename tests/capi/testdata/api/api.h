@@ -300,6 +300,8 @@ static void note_maps(void)
 	if (!to || !(in = fopen("/proc/self/maps", "r")))
 		return;
 	if ((out = fopen(to, "a"))) {
+		/* Programs that run together share the file, so each line must be one write. */
+		setvbuf(out, NULL, _IOLBF, 0);
 		while (fgets(line, sizeof line, in))
 			if (strstr(line, "/lib"))
 				fputs(line, out);
