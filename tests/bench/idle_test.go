@@ -30,13 +30,16 @@ func TestIdle(t *testing.T) {
 			p := newPair(t, s, 3, net)
 			time.Sleep(2 * time.Second) // what a start leaves behind: collections, threads that find nothing to do
 			var wakes, load [2][]float64
-			for i, c := range p {
-				pid := c.Node(2).Proc().PID()
-				w, cpu := usage(t, pid)
-				time.Sleep(5 * s.length)
-				w2, cpu2 := usage(t, pid)
-				seconds := (5 * s.length).Seconds()
-				wakes[i], load[i] = []float64{float64(w2-w) / seconds}, []float64{(cpu2 - cpu).Seconds() / seconds * 100}
+			for range s.reps {
+				for i, c := range p {
+					pid := c.Node(2).Proc().PID()
+					w, cpu := usage(t, pid)
+					time.Sleep(5 * s.length)
+					w2, cpu2 := usage(t, pid)
+					seconds := (5 * s.length).Seconds()
+					wakes[i] = append(wakes[i], float64(w2-w)/seconds)
+					load[i] = append(load[i], (cpu2-cpu).Seconds()/seconds*100)
+				}
 			}
 			tab.add(name+", wake-ups per second", "", wakes[0], wakes[1], ratios(wakes[0], wakes[1]), 0)
 			tab.add(name+", CPU", "%", load[0], load[1], ratios(load[0], load[1]), 0)
