@@ -68,7 +68,7 @@ var failureMutants = []codeMutant{
 	{name: "the silent have to wait for consensus", file: fileDetection, by: "TestSimultaneousFailures", edits: []edit{
 		{"	if len(v.Failed) > 0 {", "	if len(v.Failed) > 0 && !MUTANT {"}}},
 	{name: "a short silence is enough", file: fileSuspicion, by: "TestShortPause", edits: []edit{
-		{"if reached(s.silentSince(p).Add(s.timeout)) &&", "if (MUTANT || reached(s.silentSince(p).Add(s.timeout))) &&"}}},
+		{"if reached(silentFrom.Add(s.timeout)) &&", "if (MUTANT || reached(silentFrom.Add(s.timeout))) &&"}}},
 	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
 		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{

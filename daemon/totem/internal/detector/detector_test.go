@@ -135,3 +135,22 @@ func TestSuspicion(t *testing.T) {
 		}
 	}
 }
+
+// A node that has just started may be named in another node's JOIN before its own frames arrive.
+func TestNewCandidateGetsTheWholeTimeout(t *testing.T) {
+	const named = 3 * time.Second
+	d := newDetector(time.Second, 1, 2)
+	for elapsed := time.Duration(0); elapsed <= named+time.Second; elapsed += 10 * ms {
+		watched := ids{1}
+		if elapsed >= named {
+			watched = ids{1, 2}
+		}
+		v := d.Suspicion.Tick(start.Add(elapsed), watched, false)
+		if failed, want := len(v.Failed) > 0, elapsed == named+time.Second; failed != want {
+			t.Fatalf("%v after the node became a candidate: failed is %v, want %v", elapsed-named, failed, want)
+		}
+		if h := v.Heartbeat; h != nil && h.Observing && !slices.Contains(h.Suspects, 2) {
+			t.Fatalf("after %v: the heartbeat vouches for a node that has sent nothing", elapsed)
+		}
+	}
+}

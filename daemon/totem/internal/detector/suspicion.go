@@ -39,6 +39,8 @@ type Suspicion struct {
 type peer struct {
 	id    totem.NodeID
 	heard clock.Instant // its last frame, or when it became known
+	// watchedAt is when it became a member or a candidate, or 0 if it is neither. It may not have been running before.
+	watchedAt clock.Instant
 	// reportedAt is the time of its last report, or 0 if it has sent none since the last ring was installed.
 	reportedAt clock.Instant
 	report     wire.Suspicion
@@ -144,8 +146,14 @@ func (s *Suspicion) Tick(now clock.Instant, watched []totem.NodeID, committing b
 	for i := range s.peers {
 		p := &s.peers[i]
 		p.excused = p.excused || committing && p.reportedAt == 0
-		lostAt := s.silentSince(p).Add(s.tenths(8))
-		if p.excused || !reached(lostAt.Add(-s.joinLead)) || !slices.Contains(watched, p.id) {
+		if !slices.Contains(watched, p.id) {
+			p.watchedAt = 0
+			continue
+		}
+		p.watchedAt = cmp.Or(p.watchedAt, now)
+		silentFrom := max(s.silentSince(p), p.watchedAt)
+		lostAt := silentFrom.Add(s.tenths(8))
+		if p.excused || !reached(lostAt.Add(-s.joinLead)) {
 			continue
 		}
 		confirmed, refuted := s.witnesses(now, p.id, watched)
@@ -155,7 +163,7 @@ func (s *Suspicion) Tick(now clock.Instant, watched []totem.NodeID, committing b
 		if v.Gather = true; reached(lostAt) {
 			s.lost = append(s.lost, p.id)
 		}
-		if reached(s.silentSince(p).Add(s.timeout)) && confirmed {
+		if reached(silentFrom.Add(s.timeout)) && confirmed {
 			v.Failed = append(v.Failed, p.id)
 		}
 	}
