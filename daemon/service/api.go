@@ -205,6 +205,7 @@ type API interface {
 
 	// Mcast sends an exec message of this engine to all members including this one. The parts, concatenated, are the
 	// whole message including its 16-byte header, and are copied before it returns. Errors: ErrQueueFull, ErrTooBig.
+	// Do not send a safe message during a synchronization: the barrier behind it could be delivered too late to count.
 	Mcast(g totem.Guarantee, parts ...[]byte) error
 
 	// Tell sends an exec message of this engine to one other member, whose engine gets it as a [Listener]. It is not ordered with

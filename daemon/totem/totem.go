@@ -34,7 +34,7 @@ type RingID struct {
 func (r RingID) String() string { return fmt.Sprintf("%x.%x", uint32(r.Rep), r.Seq) }
 
 // Guarantee is the delivery guarantee that a sender asks for. It travels in the frame; 3.1 delivers everything in
-// agreed order.
+// agreed order. A safe message is delivered once all members of the ring have it, or else in the transitional configuration.
 type Guarantee int32
 
 // The guarantees of the protocol.

@@ -71,9 +71,9 @@ func (e *Engine) reply(c service.Conn, id int32, res cserr.Error) {
 	c.Reply(e.scratch)
 }
 
-// mcast sends a message of the service. It asks for safe delivery, as 3.1 does, and gets agreed order.
+// mcast sends a message of the service. 3.1 asks for safe delivery here, but gets agreed order.
 func (e *Engine) mcast(msg []byte) error {
 	e.scratch = msg
 	e.one[0] = msg
-	return e.api.Mcast(totem.Safe, e.one[:]...)
+	return e.api.Mcast(totem.Agreed, e.one[:]...)
 }

@@ -57,10 +57,17 @@ type Config struct {
 	Fatal func(error)
 }
 
+// protocol is the part of srp.Machine that the driver uses.
+type protocol interface {
+	srp.API
+	Withholding() bool
+	DeliverSafe(now clock.Instant)
+}
+
 // Driver is one node's membership in the ring. It implements service.Ring.
 type Driver struct {
 	cfg     Config
-	machine srp.API
+	machine protocol
 	pg      *pg.PG
 	handler RingHandler
 	alarm   clock.Alarm
@@ -106,7 +113,7 @@ func New(cfg Config, handler RingHandler) (*Driver, error) {
 }
 
 // join makes a driver of the given parts.
-func join(cfg Config, handler RingHandler, layer *pg.PG, m srp.API) *Driver {
+func join(cfg Config, handler RingHandler, layer *pg.PG, m protocol) *Driver {
 	d := &Driver{cfg: cfg, machine: m, pg: layer, handler: handler, alarmAt: clock.Never}
 	d.alarm = cfg.Loop.NewAlarm(d.expired)
 	d.runLoopFn = d.runLooped

@@ -48,9 +48,8 @@ func (d *Driver) keep(frames [][]byte) bool {
 	if h, err := wire.ParseHeader(last); err != nil || h.Type != wire.TypeToken {
 		return false
 	}
-	if len(d.awaiting) > 0 { // the client that the token waits for may be one that waits for this
-		d.machine.Glance(last)
-		d.tellSafe()
+	if d.glance(last); d.stopped { // the client that the token waits for may be one that waits for this
+		return false
 	}
 	now, until := d.now(), d.linger.visit.Add(busyRotation)
 	if !d.cfg.Pipelining() {

@@ -14,6 +14,24 @@ func (d *Driver) AwaitSafe(fn func()) {
 	d.awaiting = append(d.awaiting, awaiting{d.machine.Delivered(), fn})
 }
 
+// glance acts on what a token confirms, before the machine processes that token.
+func (d *Driver) glance(token []byte) {
+	withholding := d.machine.Withholding()
+	if !withholding && len(d.awaiting) == 0 {
+		return
+	}
+	d.machine.Glance(token)
+	if withholding {
+		before := d.machine.Delivered()
+		d.machine.DeliverSafe(d.now())
+		if d.machine.Delivered() != before {
+			d.linger.rhythm.answered(d.now())
+		}
+		d.execute()
+	}
+	d.tellSafe()
+}
+
 // tellSafe is called with each token.
 func (d *Driver) tellSafe() {
 	for len(d.awaiting) > 0 && d.awaiting[0].to.LTE(d.machine.Safe()) {

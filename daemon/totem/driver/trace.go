@@ -14,15 +14,15 @@ func (d *Driver) FollowLog() {
 	t, tracing := d.machine.(*traced)
 	switch on := d.cfg.Log.Enabled(logsys.Trace); {
 	case on && !tracing:
-		d.machine = &traced{API: d.machine, log: d.cfg.Log}
+		d.machine = &traced{protocol: d.machine, log: d.cfg.Log}
 	case !on && tracing:
-		d.machine = t.API
+		d.machine = t.protocol
 	}
 }
 
 // traced is a machine whose inputs and outputs are logged.
 type traced struct {
-	srp.API
+	protocol
 	log  logsys.Logger
 	rest *[]byte // first frame of those that the last Step has left; they have been logged
 }
@@ -33,7 +33,7 @@ func (t *traced) Step(now clock.Instant, frames [][]byte) int {
 			t.log.Tracef("Received %s", wire.Describe(f))
 		}
 	}
-	n := t.API.Step(now, frames)
+	n := t.protocol.Step(now, frames)
 	t.rest = nil
 	if n > 0 && n < len(frames) {
 		t.rest = &frames[n]
@@ -42,7 +42,7 @@ func (t *traced) Step(now clock.Instant, frames [][]byte) int {
 }
 
 func (t *traced) Outputs() []srp.Output {
-	list := t.API.Outputs()
+	list := t.protocol.Outputs()
 	for i := range list {
 		switch o := &list[i]; o.Kind {
 		case srp.Unicast:

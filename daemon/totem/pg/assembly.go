@@ -84,12 +84,17 @@ func (p *PG) clear(a *assembly) {
 	a.data, a.skip = nil, false
 }
 
-// Configuration forgets the partial messages of nodes that left.
+// Configuration forgets the partial messages of nodes that left. It waits for the regular configuration, because safe frames
+// that follow the transitional one can still complete them.
 func (p *PG) Configuration(c *totem.Configuration) {
-	for _, id := range c.Left {
+	if p.leaving = append(p.leaving, c.Left...); c.Type == totem.TransitionalConfiguration {
+		return
+	}
+	for _, id := range p.leaving {
 		p.forget(p.ordinarySet, id)
 		p.forget(p.transSet, id)
 	}
+	p.leaving = p.leaving[:0]
 }
 
 func (p *PG) forget(set assemblySet, id totem.NodeID) {

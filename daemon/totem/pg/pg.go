@@ -94,17 +94,18 @@ type PG struct {
 	netMTU int    `handover:"netMTU"`
 	slots  int    `handover:"slots"` // of each queue
 
-	ordinary     stream      `handover:"ordinary"`
-	transitional stream      `handover:"transitional"`
-	peers        [2]uint8    `handover:"peers"`     // fragment that receivers wait for, in their ordinary and transitional set
-	sendTrans    bool        `handover:"sendTrans"` // Queue uses the transitional stream
-	reserved     int         `handover:"reserved"`  // slots; starts at 1 as in C
-	level        Level       `handover:"level"`
-	receiveTrans bool        `handover:"receiveTrans"` // Receive uses the transitional set
-	ordinarySet  assemblySet `handover:"ordinarySet"`
-	transSet     assemblySet `handover:"transSet"`
-	buffers      bufferPool  `handover:"-"`
-	freeAssembly []*assembly `handover:"-"`
+	ordinary     stream         `handover:"ordinary"`
+	transitional stream         `handover:"transitional"`
+	peers        [2]uint8       `handover:"peers"`     // fragment that receivers wait for, in their ordinary and transitional set
+	sendTrans    bool           `handover:"sendTrans"` // Queue uses the transitional stream
+	reserved     int            `handover:"reserved"`  // slots; starts at 1 as in C
+	level        Level          `handover:"level"`
+	receiveTrans bool           `handover:"receiveTrans"` // Receive uses the transitional set
+	ordinarySet  assemblySet    `handover:"ordinarySet"`
+	transSet     assemblySet    `handover:"transSet"`
+	buffers      bufferPool     `handover:"-"`
+	freeAssembly []*assembly    `handover:"-"`
+	leaving      []totem.NodeID `handover:"-"` // between a transitional configuration and the regular one
 }
 
 // New returns a layer in the state of a node that has not been in any ring: both directions transitional. It fails with

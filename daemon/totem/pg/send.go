@@ -8,7 +8,7 @@ import "github.com/corosync-go/corosync/daemon/totem"
 //
 // The caller releases a held token before or after (srp.Machine.Wake).
 //
-// Packing is that of the C daemon, but for the end of a large message: see part.
+// Packing is that of the C daemon, but for the end of a large message: see part. A frame is safe if any message in it is.
 func (p *PG) Queue(name string, g totem.Guarantee, parts [][]byte) error {
 	grp := groupNamed(name)
 	if grp < 0 {
@@ -27,7 +27,7 @@ func (p *PG) Queue(name string, g totem.Guarantee, parts [][]byte) error {
 		p.Stats.Refused++
 		return ErrTooBig
 	}
-	s := p.sending()
+	s, safe := p.sending(), g == totem.Safe && !p.cfg.CRules
 	if s.room() > 1 && s.pieces > 0 && p.buggify("frame closed early") {
 		s.close(false, totem.Agreed)
 	}
@@ -51,6 +51,7 @@ func (p *PG) Queue(name string, g totem.Guarantee, parts [][]byte) error {
 		}
 		s.nextFrag = 1
 		s.endPiece()
+		s.safe = s.safe || safe
 		return nil
 	}
 
@@ -65,6 +66,7 @@ func (p *PG) Queue(name string, g totem.Guarantee, parts [][]byte) error {
 	}
 	if s.piece > 0 {
 		s.endPiece()
+		s.safe = s.safe || safe
 		if total > totem.MaxMessage {
 			// A C peer has no room to put the end of so large a message beside others.
 			s.close(false, g)

@@ -33,11 +33,12 @@ type stream struct {
 	kept   int `handover:"kept"`   // frames from first to next
 	queued int `handover:"queued"` // frames from next to head
 
-	pieces   int   `handover:"pieces"`   // complete pieces in the slot being packed
-	size     int   `handover:"size"`     // data bytes in the slot being packed
-	piece    int   `handover:"piece"`    // of those, bytes of the last piece
-	fragCont uint8 `handover:"fragCont"` // continuation of the slot being packed
-	nextFrag uint8 `handover:"nextFrag"` // number of the next fragment
+	pieces   int   `handover:"pieces"`        // complete pieces in the slot being packed
+	size     int   `handover:"size"`          // data bytes in the slot being packed
+	piece    int   `handover:"piece"`         // of those, bytes of the last piece
+	fragCont uint8 `handover:"fragCont"`      // continuation of the slot being packed
+	nextFrag uint8 `handover:"nextFrag"`      // number of the next fragment
+	safe     bool  `handover:"safe,optional"` // a safe message ends in the slot being packed
 
 	cut  bool  `handover:"cut"`  // the last frame sent ended in the middle of a message
 	last uint8 `handover:"last"` // fragment number of it as it was sent
@@ -140,6 +141,9 @@ func (s *stream) endPiece() {
 // close queues the slot being packed and starts the next one. The last piece continues in the next frame if more is set.
 // A free slot always remains for packing: messages are accepted only when room says so.
 func (s *stream) close(more bool, g totem.Guarantee) {
+	if s.safe {
+		g, s.safe = totem.Safe, false
+	}
 	d := slot{size: s.size, pieces: s.pieces, guarantee: g, cont: s.fragCont}
 	s.fragCont = 0
 	if more {
@@ -156,8 +160,7 @@ func (s *stream) close(more bool, g totem.Guarantee) {
 	s.pieces, s.size = 0, 0
 }
 
-// flush queues the slot being packed if it holds anything and there is room. The guarantee is agreed, whatever the
-// messages asked for, as in C.
+// flush queues the slot being packed if it holds anything and there is room.
 func (s *stream) flush() {
 	if s.pieces > 0 && s.room() > 0 {
 		s.close(false, totem.Agreed)

@@ -115,11 +115,15 @@ func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
 	}
 }
 
-// deliver hands up what can be delivered in agreed order: everything before the first gap.
-func (m *Machine) deliver() { m.deliverTo(m.high) }
+// deliver hands up everything before the first gap, or before the first safe message that a member may lack.
+func (m *Machine) deliver() { m.deliverTo(m.high, m.safe.all) }
 
-func (m *Machine) deliverTo(end seq.Num) {
-	for it := m.nextInOrder(end); it != nil; it = m.nextInOrder(end) {
+// deliverTo hands up the messages in order up to end. Safe messages qualify up to stable.
+func (m *Machine) deliverTo(end, stable seq.Num) {
+	if !m.cfg.uses(ruleSafeDelivery) {
+		stable = end
+	}
+	for it := m.nextInOrder(end, stable); it != nil; it = m.nextInOrder(end, stable) {
 		m.deliverItem(it)
 	}
 }

@@ -24,6 +24,9 @@ func (m *Machine) enterGather(why Reason) {
 			m.deliver()
 		}
 	case Recovery:
+		if m.cfg.uses(ruleSafeDelivery) {
+			m.unwrapRecovered()
+		}
 		m.log.Debugf("Restoring instance->my_aru %v my high seq received %v", m.oldARU, m.oldHigh)
 		m.aru, m.high = m.oldARU, m.oldHigh
 	}

@@ -74,6 +74,18 @@ func (r *recoveryState) findTransitional(oldMembers nodeSet) (low seq.Num, compl
 	return low, complete
 }
 
+// highDelivered returns the last message of the old ring that a member of the transitional set has delivered. That member knew
+// the safe messages up to there to be on all members of the old ring. The commit token gives all of the set the same number.
+func (r *recoveryState) highDelivered() seq.Num {
+	high, found := r.oldARU, false
+	for i, id := range r.commit.Addrs {
+		if d := r.commit.Members[i].HighDelivered; r.trans.has(id) && (!found || high.LT(d)) {
+			high, found = d, true
+		}
+	}
+	return high
+}
+
 // finished takes a token visit, and reports whether the recovery is over. It is when all messages have been sent (retrans_flg
 // was clear at two visits, and install_seq is the last one) and all members have them (the token's aru was there at two more).
 func (r *recoveryState) finished(t *wire.Token, aru seq.Num) bool {

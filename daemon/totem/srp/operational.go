@@ -11,11 +11,11 @@ import (
 )
 
 // enterOperational installs the new ring. The order of what it hands up is that of extended virtual synchrony: old messages
-// without a gap, transitional configuration, old messages behind gaps, regular configuration.
+// up to a gap or an unconfirmed safe message, transitional configuration, the other old messages, regular configuration.
 func (m *Machine) enterOperational() {
 	m.log.Debugf("Resetting old ring state")
 	m.unwrapRecovered()
-	m.deliverTo(m.oldHigh)
+	m.deliverTo(m.oldHigh, m.highDelivered())
 
 	var left, joined nodeSet
 	left.setMinus(m.memb, m.trans)
@@ -23,6 +23,7 @@ func (m *Machine) enterOperational() {
 
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
 		Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})
+	m.deliverTo(m.oldHigh, m.oldHigh)
 	// From here on new messages go to the other queue, so that those of the synchronisation come first. What is delivered
 	// still belongs to the old ring, and to the assembly set that was in use there.
 	m.waitingTransAck = true

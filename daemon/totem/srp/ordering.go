@@ -69,15 +69,17 @@ func (o *ordering) updateTokenARU(t *wire.Token, previous seq.Num, self totem.No
 // expectsHold reports whether the ring is idle, so that a late token is no loss.
 func (o *ordering) expectsHold() bool { return o.tokenHeld && o.seqUnchanged > 0 }
 
-// nextInOrder returns the next message to deliver, up to end; nil at a gap.
-func (o *ordering) nextInOrder(end seq.Num) *item {
+// nextInOrder returns the next message to deliver, up to end; nil at a gap, and at a safe message after stable.
+func (o *ordering) nextInOrder(end, stable seq.Num) *item {
 	if o.delivered == end {
 		return nil
 	}
-	it := o.regular.get(o.delivered.Next())
-	if it != nil {
-		o.delivered = o.delivered.Next()
+	next := o.delivered.Next()
+	it := o.regular.get(next)
+	if it == nil || stable.LT(next) && it.safe() {
+		return nil
 	}
+	o.delivered = next
 	return it
 }
 
@@ -119,7 +121,9 @@ func (o *ordering) check(operational bool, assert assertion) {
 	if !operational {
 		return
 	}
-	assert(o.delivered == o.aru, "the last delivered message is not the last one received in order")
+	waiting := o.regular.get(o.delivered.Next())
+	assert(o.delivered == o.aru || o.delivered.LT(o.aru) && waiting != nil && waiting.safe(),
+		"the last delivered message is not the last one received in order")
 	assert(!o.aru.LT(o.lastReleased), "released more than was received")
 	assert(o.regular.head == o.lastReleased.Next(), "the head of the queue is not behind the last released message")
 	assert(o.regular.get(o.aru.Next()) == nil || o.aru == o.high, "aru could advance")

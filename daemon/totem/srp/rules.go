@@ -34,6 +34,9 @@ const (
 	// ruleWindowExcludesOwn: a node's own messages of the last rotation do not count against the window, and a sum beyond
 	// the window does not wrap around.
 	ruleWindowExcludesOwn
+	// ruleSafeDelivery: a safe message waits until all members have it, and the messages of an abandoned recovery are kept,
+	// because a member that completed it may have delivered them as safe.
+	ruleSafeDelivery
 )
 
 // uses reports whether a rule is in force.

@@ -7,7 +7,7 @@ import (
 
 // The deviations from upstream are independent of each other, and none is needed for safety.
 func TestEachRuleCanBeOmitted(t *testing.T) {
-	for r := ruleDetector; r <= ruleWindowExcludesOwn; r <<= 1 {
+	for r := ruleDetector; r <= ruleSafeDelivery; r <<= 1 {
 		w := ring(t, 4, func(c *Config) { c.omitted = r })
 		w.loss = 0.05
 		for round := range 6 {

@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -32,6 +33,19 @@ func (m *Machine) Safe() seq.Num { return m.safe.all }
 
 // Delivered is described at Safe.
 func (m *Machine) Delivered() seq.Num { return m.delivered }
+
+func (it *item) safe() bool { return wire.IsSafe(it.frame, it.foreign) }
+
+// Withholding reports whether a safe message waits for confirmation that all members have it.
+func (m *Machine) Withholding() bool { return m.state == Operational && m.delivered != m.aru }
+
+// DeliverSafe is the input that delivers what Glance has confirmed.
+func (m *Machine) DeliverSafe(now clock.Instant) {
+	if m.begin(now) && m.state == Operational {
+		m.deliver()
+		m.end()
+	}
+}
 
 // Glance lets Safe know what a token says that will be handed to Step later.
 func (m *Machine) Glance(token []byte) {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
@@ -24,6 +25,35 @@ func TestSafe(t *testing.T) {
 		}
 		if deaf != (rotation == 20) || !deaf && rotation > 2 {
 			t.Errorf("deaf %v: known after %d rotations", deaf, rotation)
+		}
+	}
+}
+
+// A ring that has gone idle while a member lacked a safe message delivers it without waiting for further token holds.
+func TestSafeMessageEndsTheHold(t *testing.T) {
+	for sender := totem.NodeID(1); sender <= 3; sender++ {
+		w := ring(t, 3, func(c *Config) { c.SeqnoUnchangedConst = 1 })
+		w.runFor(time.Second)
+		delivered := 0
+		w.onEvent = func(*node, event) { delivered++ }
+		w.node(sender).src.guarantee = totem.Safe
+		slow, lose, received := sender%3+1, true, false
+		w.drop = func(_, to *node, frame []byte) bool {
+			missed := to.id == slow && wire.Type(frame[3]) == wire.TypeMcast
+			received = received || missed && !lose
+			return missed && lose
+		}
+		w.node(sender).send(100)
+		if w.runFor(500 * time.Millisecond); delivered != 0 {
+			t.Errorf("node %d lacks the message, but %d nodes delivered it", slow, delivered)
+		}
+		lose = false
+		for i := 0; i < 2000 && !received; i++ {
+			w.runFor(time.Millisecond)
+		}
+		// The member reports its receipt at the next visit of the token, which one hold can precede.
+		if w.runFor(testConfig(1).Hold + 20*time.Millisecond); delivered != 3 {
+			t.Errorf("%d nodes delivered the message of node %d", delivered, sender)
 		}
 	}
 }

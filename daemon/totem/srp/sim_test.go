@@ -44,10 +44,11 @@ func testConfig(id totem.NodeID) Config {
 
 // testSource is a plain version of pg: two queues of ready frames.
 type testSource struct {
-	queues   [2][][]byte // ordinary, transitional
-	sendTran bool
-	pulled   func(frame []byte)
-	flushes  int
+	queues    [2][][]byte // ordinary, transitional
+	sendTran  bool
+	pulled    func(frame []byte)
+	flushes   int
+	guarantee totem.Guarantee
 }
 
 func (s *testSource) queue(frame []byte) {
@@ -80,7 +81,7 @@ func (s *testSource) Next(dst []byte, transitional bool) (int, totem.Guarantee, 
 	if s.pulled != nil {
 		s.pulled(f)
 	}
-	return copy(dst, f), totem.Agreed, true
+	return copy(dst, f), s.guarantee, true
 }
 
 // testLog writes to the transcript of the world.

@@ -111,6 +111,9 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if forward && m.heartbeat > 0 {
 		m.start(timerHeartbeat, m.heartbeat)
 	}
+	if m.Withholding() && m.safe.whole { // all members have the message, and only the token can tell them so
+		m.cancelHold()
+	}
 	return true
 }
 

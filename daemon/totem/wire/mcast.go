@@ -12,7 +12,7 @@ import (
 //	21  i32      this_seqno    sender's own count; receivers ignore it
 //	25  ring id  ring_id       ring on which seq was assigned
 //	37  u32      node_id       always 0; ignored
-//	41  i32      guarantee     0 agreed, 1 safe; ignored by receivers
+//	41  i32      guarantee     0 agreed, 1 safe; ignored by C receivers
 //	45           payload       a pg frame, or a whole MCAST frame of the old ring if encapsulated
 const McastHeaderLen = 45
 
@@ -42,6 +42,11 @@ func (m *Mcast) Parse(frame []byte) error {
 	m.Guarantee = totem.Guarantee(u32(frame[41:], f))
 	m.Payload = frame[McastHeaderLen:]
 	return nil
+}
+
+// IsSafe reports whether a MCAST frame that has been parsed before asks for safe delivery.
+func IsSafe(frame []byte, foreign bool) bool {
+	return totem.Guarantee(u32(frame[41:], foreign)) == totem.Safe
 }
 
 // Append appends the frame, payload included, to dst.
