@@ -22,12 +22,12 @@ typedef uint64_t cpg_handle_t;
 
 typedef uint64_t cpg_iteration_handle_t;
 
-/** The requested delivery guarantee. Every value is treated as CPG_TYPE_AGREED. */
+/** The requested delivery guarantee. Every value gives at least CPG_TYPE_AGREED. */
 typedef enum {
 	CPG_TYPE_UNORDERED,
 	CPG_TYPE_FIFO,
 	CPG_TYPE_AGREED,	/**< total order, including membership changes */
-	CPG_TYPE_SAFE
+	CPG_TYPE_SAFE		/**< also waits until all nodes have the message, or else until the ring ends */
 } cpg_guarantee_t;
 
 typedef enum {
@@ -287,7 +287,7 @@ cs_error_t cpg_leave(
  * libraries; the call then blocks for each fragment. If the handle has not
  * joined a group, the message is silently discarded.
  *
- * @param guarantee CPG_TYPE_AGREED.
+ * @param guarantee CPG_TYPE_AGREED or CPG_TYPE_SAFE. The C daemon treats both as agreed.
  * @param iovec The buffers that make up the message.
  * @param iov_len The number of buffers.
  * @retval CS_ERR_TRY_AGAIN The queue is full, or the membership is changing.
@@ -370,7 +370,7 @@ cs_error_t cpg_zcb_free(
  * Multicasts a buffer from cpg_zcb_alloc. It behaves like cpg_mcast_joined. The
  * buffer can be reused when the call returns.
  *
- * @param guarantee CPG_TYPE_AGREED.
+ * @param guarantee CPG_TYPE_AGREED or CPG_TYPE_SAFE. The C daemon treats both as agreed.
  * @param msg A pointer from cpg_zcb_alloc on the same handle.
  * @param msg_len Bytes to send, at most the size of the buffer.
  * @retval CS_ERR_TOO_BIG The message is larger than 1 MiB.

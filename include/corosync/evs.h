@@ -46,12 +46,12 @@ typedef cs_error_t evs_error_t;
 #define EVS_ERR_SECURITY CS_ERR_SECURITY
 #define EVS_ERR_TOO_MANY_GROUPS CS_ERR_TOO_MANY_GROUPS
 
-/** The requested delivery guarantee. Every value is treated as EVS_TYPE_AGREED. */
+/** The requested delivery guarantee. Every value gives at least EVS_TYPE_AGREED. */
 typedef enum {
 	EVS_TYPE_UNORDERED,
 	EVS_TYPE_FIFO,
 	EVS_TYPE_AGREED,
-	EVS_TYPE_SAFE
+	EVS_TYPE_SAFE	/**< also waits until all nodes have the message, or else for the transitional configuration */
 } evs_guarantee_t;
 
 /** Size of an IPv4 or IPv6 address buffer, in bytes. */
@@ -188,7 +188,7 @@ cs_error_t evs_leave(
 /**
  * Sends a message to all groups that this handle has joined.
  *
- * @param guarantee Ignored; messages are always delivered in agreed order.
+ * @param guarantee EVS_TYPE_AGREED or EVS_TYPE_SAFE.
  * @param iovec The buffers that make up the message.
  * @param iov_len The number of buffers, at most 62.
  * @retval CS_ERR_TRY_AGAIN The ring cannot accept the message now.
@@ -204,7 +204,7 @@ cs_error_t evs_mcast_joined(
 /**
  * Sends a message to groups. The sender need not have joined them.
  *
- * @param guarantee Ignored; messages are always delivered in agreed order.
+ * @param guarantee EVS_TYPE_AGREED or EVS_TYPE_SAFE.
  * @param groups The groups.
  * @param group_cnt The number of groups.
  * @param iovec The buffers that make up the message.

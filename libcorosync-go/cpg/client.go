@@ -28,7 +28,7 @@ const MaxAtomic = ipcmsg.CPGMaxAtomicMessage
 // to, or it ended.
 var ErrNotRunning = conn.ErrNotRunning
 
-// Guarantee of a multicast. The daemon gives agreed order for all of them.
+// Guarantee of a multicast. All give agreed order, and [Safe] adds safe delivery: see [Client.SendSafe].
 type Guarantee uint32
 
 const (
@@ -71,6 +71,10 @@ type Callbacks struct {
 	// Safe says that all nodes have the messages up to a place, see [Client.Place]. A node that is cut off after that has no
 	// message that the others lack. Only our daemon tells it.
 	Safe func(place uint64)
+	// Transitional reports that the ring has ended, and which nodes continue together into the next one. Safe messages that
+	// are delivered between this call and the next TotemConfchg are on these nodes, but others may lack them. The C daemon
+	// never reports it.
+	Transitional func(next RingID, members []uint32)
 }
 
 // Options of Dial. The zero value is good for a client that only asks.
@@ -142,6 +146,9 @@ func New(c *conn.Conn, o Options) *Client {
 	if o.Callbacks.Safe != nil {
 		o.Flags |= ipcmsg.CPGFlagTellSafe
 	}
+	if o.Callbacks.Transitional != nil {
+		o.Flags |= ipcmsg.CPGFlagTellTransitional
+	}
 	return &Client{conn: c, calls: o.Callbacks, flags: o.Flags, pid: pid, assemblies: make(map[sender][]byte)}
 }
 
@@ -210,11 +217,22 @@ func (c *Client) leaving(group []byte) func(context.Context) error {
 // order. Send waits while flow control or a change of the membership holds the
 // message back, and returns when the daemon has it. [cserr.NotExist]: not joined.
 func (c *Client) Send(ctx context.Context, payload ...[]byte) error {
+	return c.send(ctx, Agreed, payload)
+}
+
+// SendSafe is Send with safe delivery: a member delivers the message only when all nodes of the ring have it, or else after
+// [Callbacks.Transitional]. Messages that follow it in the total order wait for it. Like Send, it returns when the local
+// daemon has the message. The C daemon gives agreed order only.
+func (c *Client) SendSafe(ctx context.Context, payload ...[]byte) error {
+	return c.send(ctx, Safe, payload)
+}
+
+func (c *Client) send(ctx context.Context, g Guarantee, payload [][]byte) error {
 	if !c.joined.Load() {
 		return call.Failed(cserr.NotExist, reasons, "cpg: send")
 	}
 	for {
-		err := c.mcast(ctx, Agreed, payload)
+		err := c.mcast(ctx, g, payload)
 		if errors.Is(err, syscall.EAGAIN) || errors.Is(err, cserr.TryAgain) || errors.Is(err, cserr.Interrupt) {
 			// Interrupt: the membership changed between the pieces of a long message. Receivers drop those that they have.
 			if err = call.Pause(ctx, busyPause); err == nil {

@@ -47,6 +47,14 @@ func (c *Client) handle(b []byte) error {
 		if c.calls.TotemConfchg != nil {
 			c.calls.TotemConfchg(e.RingID, e.Members)
 		}
+	case ipcmsg.CPGEventTransitional:
+		e, err := ipcmsg.ParseCPGTransitionalEvent(b)
+		if err != nil {
+			return call.Malformed(err)
+		}
+		if c.calls.Transitional != nil {
+			c.calls.Transitional(e.RingID, e.Members)
+		}
 	case ipcmsg.CPGEventSafe:
 		e, err := ipcmsg.ParseCPGSafeEvent(b)
 		if err != nil {

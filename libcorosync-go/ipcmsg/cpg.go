@@ -45,6 +45,7 @@ const (
 	CPGEventTotemConfchg   = 13
 	CPGEventPartialDeliver = 17
 	CPGEventSafe           = 64 // not of 3.x, see CPGFlagTellSafe
+	CPGEventTransitional   = 65 // not of 3.x, see CPGFlagTellTransitional
 )
 
 // Sizes in bytes of CPG messages; Fixed marks the part before a list or a
@@ -95,7 +96,7 @@ const (
 	CPGReasonProcDown  = 5
 )
 
-// Guarantees of a multicast. The daemon always gives agreed order.
+// Guarantees of a multicast. All give agreed order; CPGSafe adds safe delivery, except with the C daemon.
 const (
 	CPGUnordered = 0
 	CPGFIFO      = 1
@@ -729,9 +730,11 @@ func ParseCPGTotemConfchgEvent(b []byte) (CPGTotemConfchgEvent, error) {
 }
 
 // Append appends the event.
-func (e CPGTotemConfchgEvent) Append(dst []byte) []byte {
+func (e CPGTotemConfchgEvent) Append(dst []byte) []byte { return e.appendAs(dst, CPGEventTotemConfchg) }
+
+func (e CPGTotemConfchgEvent) appendAs(dst []byte, id int32) []byte {
 	size := CPGTotemConfchgFixed + 4*len(e.Members)
-	dst, m := extendResponse(dst, CPGEventTotemConfchg, size, cserr.OK)
+	dst, m := extendResponse(dst, id, size, cserr.OK)
 	e.RingID.put(m, 24)
 	putu32(m, 40, uint32(len(e.Members)))
 	putu32s(m, 44, e.Members)

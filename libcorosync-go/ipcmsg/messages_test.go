@@ -106,6 +106,7 @@ func messages() []message {
 		msg("cpg confchg", CPGConfchgEvent{group, addrs, addrs[:1], addrs[1:]}, 184+24*4, ParseCPGConfchgEvent),
 		msg("cpg deliver", CPGDeliverEvent{group, 1, 2, []byte("hello")}, 189, ParseCPGDeliverEvent),
 		msg("cpg partial deliver", CPGPartialDeliverEvent{group, 500, 1, 2, CPGPartialFirst, []byte("hello")}, 205, ParseCPGPartialDeliverEvent),
+		msg("cpg transitional", CPGTransitionalEvent{RingID{1, 4}, []uint32{1, 2}}, CPGTotemConfchgFixed+8, ParseCPGTransitionalEvent),
 		msg("cpg safe", CPGSafeEvent{1 << 40}, 32, ParseCPGSafeEvent),
 		msg("cpg totem confchg", CPGTotemConfchgEvent{ring, ids}, 48+12, ParseCPGTotemConfchgEvent),
 

@@ -117,6 +117,12 @@ func (p *process) events() []string {
 				p.t.Fatal(err)
 			}
 			list = append(list, fmt.Sprintf("totem %d.%d %v", e.RingID.NodeID, e.RingID.Seq, e.Members))
+		case ipcmsg.CPGEventTransitional:
+			e, err := ipcmsg.ParseCPGTransitionalEvent(b)
+			if err != nil {
+				p.t.Fatal(err)
+			}
+			list = append(list, fmt.Sprint("transitional ", e.Members))
 		case ipcmsg.CPGEventSafe:
 			e, err := ipcmsg.ParseCPGSafeEvent(b)
 			if err != nil {
@@ -300,6 +306,23 @@ func TestInitialTotemConfchg(t *testing.T) {
 	c.Run()
 	a.expect("once only", "confchg g [1/10 2/20] joined [2/20:1] left []")
 	b.expect("not asked for", "confchg g [1/10 2/20] joined [2/20:1] left []")
+}
+
+// Only a member that asks for transitional configurations gets them: other libraries do not know the event.
+func TestTransitionalEvent(t *testing.T) {
+	c := cluster(t, 2)
+	p, other := connect(t, c, 1, 10), connect(t, c, 1, 11)
+	p.join("g", ipcmsg.CPGFlagTellTransitional)
+	other.join("g")
+	c.Run()
+	p.events()
+	other.events()
+	c.Form(1)
+	c.Run()
+	got, plain := p.events(), other.events()
+	if len(got) == 0 || got[0] != "transitional [1]" || !slices.Equal(got[1:], plain) {
+		t.Errorf("with the flag %q, without %q", got, plain)
+	}
 }
 
 // TestSafe: who asks for it is told which messages all nodes have. A ring that ends leaves open what happened to its last ones.

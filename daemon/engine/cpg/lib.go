@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/service"
-	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
@@ -129,7 +128,7 @@ func (e *Engine) libMcast(c service.Conn, req []byte) {
 		err = errNotJoined
 	}
 	if err == nil {
-		err = e.mcast(cl, r.Payload)
+		err = e.mcast(cl, r.Guarantee, r.Payload)
 	}
 	if service.Acknowledges(c) {
 		e.replyError(c, ipcmsg.CPGResMcast, acknowledge(err))
@@ -170,10 +169,10 @@ func (e *Engine) cannotMcast(cl *client, err error) {
 }
 
 // mcast sends a message to the group of a connection.
-func (e *Engine) mcast(cl *client, payload []byte) error {
+func (e *Engine) mcast(cl *client, requested uint32, payload []byte) error {
 	e.head = execMcast(e.head[:0], cl, uint32(e.api.NodeID()), payload)
 	e.parts = [2][]byte{e.head, payload}
-	err := e.api.Mcast(totem.Agreed, e.parts[:]...)
+	err := e.api.Mcast(e.guarantee(requested), e.parts[:]...)
 	e.parts = [2][]byte{}
 	return err
 }
@@ -219,7 +218,7 @@ func (e *Engine) partialMcast(cl *client, r ipcmsg.CPGPartialMcastRequest) cserr
 		Source: ipcmsg.Source{NodeID: uint32(e.api.NodeID()), Conn: cl.conn.ID()},
 	}.AppendHead(e.head[:0], binary.NativeEndian)
 	e.parts = [2][]byte{e.head, r.Payload}
-	err := e.api.Mcast(totem.Agreed, e.parts[:]...)
+	err := e.api.Mcast(e.guarantee(r.Guarantee), e.parts[:]...)
 	e.parts = [2][]byte{}
 	return mcastError(err)
 }

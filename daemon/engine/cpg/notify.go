@@ -80,9 +80,13 @@ func (e *Engine) initialConfchg() {
 }
 
 func totemConfchg(ring totem.RingID, members []totem.NodeID) []byte {
+	return totemEvent(ring, members).Append(nil)
+}
+
+func totemEvent(ring totem.RingID, members []totem.NodeID) ipcmsg.CPGTotemConfchgEvent {
 	ev := ipcmsg.CPGTotemConfchgEvent{RingID: ipcmsg.RingID{NodeID: uint32(ring.Rep), Seq: ring.Seq}}
 	for _, id := range members {
 		ev.Members = append(ev.Members, uint32(id))
 	}
-	return ev.Append(nil)
+	return ev
 }

@@ -1,6 +1,36 @@
 package cpg
 
-import "github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// guarantee maps what a client requests to what Totem offers.
+func (e *Engine) guarantee(requested uint32) totem.Guarantee {
+	if requested == ipcmsg.CPGSafe && !e.CRules {
+		return totem.Safe
+	}
+	return totem.Agreed
+}
+
+// Confchg reports a transitional configuration to the members that asked for it.
+func (e *Engine) Confchg(c *totem.Configuration) {
+	if c.Type != totem.TransitionalConfiguration {
+		return
+	}
+	var event []byte
+	for _, cl := range slices.Backward(e.clients) {
+		if cl.flags&ipcmsg.CPGFlagTellTransitional == 0 || cl.state != joinCompleted && cl.state != leaveStarted {
+			continue
+		}
+		if event == nil {
+			event = ipcmsg.CPGTransitionalEvent(totemEvent(c.Ring, c.Members)).Append(nil)
+		}
+		cl.conn.Event(event)
+	}
+}
 
 // Clients may ask to be told which messages all nodes have (ipcmsg.CPGFlagTellSafe). They learn it some microseconds after a message, and
 // in one event for all that have come meanwhile.

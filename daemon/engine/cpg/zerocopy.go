@@ -136,9 +136,10 @@ func (z *zeroCopy) setToken(token uint64) error {
 }
 
 // message copies the message that the client has prepared to dst: the client may go on writing.
-func (z *zeroCopy) message(dst []byte) (msg []byte, err error) {
+func (z *zeroCopy) message(dst []byte) (msg []byte, guarantee uint32, err error) {
 	bad := false
 	err = z.access(func(mem []byte) {
+		guarantee = binary.NativeEndian.Uint32(mem[ipcmsg.CPGZCMcastOffset+24:])
 		n := binary.NativeEndian.Uint32(mem[ipcmsg.CPGZCMcastOffset+32:])
 		data := mem[ipcmsg.CPGZCOverhead:]
 		if bad = uint64(n) > uint64(len(data)); !bad {
@@ -148,7 +149,7 @@ func (z *zeroCopy) message(dst []byte) (msg []byte, err error) {
 	if bad {
 		err = errZeroCopySize
 	}
-	return msg, err
+	return msg, guarantee, err
 }
 
 func (e *Engine) libZeroCopyAlloc(c service.Conn, req []byte) {
@@ -207,11 +208,11 @@ func (e *Engine) libZeroCopyExecute(c service.Conn, req []byte) {
 		e.replyError(c, ipcmsg.CPGResZCExecute, cserr.NotExist)
 		return
 	}
-	msg, err := z.message(e.zeroBuf[:0])
+	msg, guarantee, err := z.message(e.zeroBuf[:0])
 	if err != nil {
 		e.replyError(c, ipcmsg.CPGResZCExecute, cserr.InvalidParam)
 		return
 	}
 	e.zeroBuf = msg
-	e.replyError(c, ipcmsg.CPGResZCExecute, mcastError(e.mcast(cl, msg)))
+	e.replyError(c, ipcmsg.CPGResZCExecute, mcastError(e.mcast(cl, guarantee, msg)))
 }
