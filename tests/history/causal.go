@@ -5,7 +5,7 @@ import "slices"
 // lifeAlong: behind a transitional configuration come only messages of the nodes in it.
 func (c *checker) lifeAlong(t *lifeTrack) {
 	for _, s := range t.stays {
-		for i := s.trans; i < s.to; i++ {
+		for i := c.gapless(t, s); i < s.to; i++ {
 			if x := t.Steps[i]; x.Kind == LifeDeliver && !slices.Contains(s.along, x.Msg.Node) {
 				c.fail(NoGap, []string{t.at(s.trans), t.at(i)}, "node %d does not come along, so messages of it may be missing here", x.Msg.Node)
 			}
@@ -15,7 +15,7 @@ func (c *checker) lifeAlong(t *lifeTrack) {
 
 // lifePrefix: two members of a ring that part deliver the beginning of one order before their transitional configurations.
 func (c *checker) lifePrefix(p, q *lifeTrack, sp, sq stay) {
-	dp, dq := c.lifeDeliveries(p, q, sp.from, sp.trans, sp), c.lifeDeliveries(q, p, sq.from, sq.trans, sq)
+	dp, dq := c.lifeDeliveries(p, q, sp.from, c.gapless(p, sp), sp), c.lifeDeliveries(q, p, sq.from, c.gapless(q, sq), sq)
 	for k := range min(len(dp), len(dq)) {
 		if p.Steps[dp[k]].Msg == q.Steps[dq[k]].Msg {
 			continue

@@ -88,6 +88,9 @@ type Options struct {
 	// old one. Ring ids may then name two rings, and what compares processes by
 	// the id of a ring is not checked.
 	Forgetful bool
+	// Safe: safe messages were sent, not only by the observers. Any message behind one may then follow the transitional
+	// configuration.
+	Safe bool
 }
 
 // maxPerProperty bounds what is reported: the first contradictions matter.

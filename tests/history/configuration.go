@@ -19,7 +19,7 @@ const (
 	// NoGap: before the transitional configuration, what two members of a ring
 	// deliver is the beginning of one order, also if they part afterwards. Behind
 	// it, where messages may be missing, there are only those of nodes that come
-	// along.
+	// along. Safe messages move that boundary: see Options.Safe.
 	NoGap Property = "no-gap"
 	// Causal: a message comes after all that its sender had delivered when it sent
 	// it; who is in the ring that all of this happens in has them all.
@@ -34,6 +34,8 @@ type Life struct {
 	Number uint64 // of this node's processes
 	Steps  []Step
 	Ended  bool // died or left
+	// AgreedOnly: the daemon delivers safe messages like agreed ones.
+	AgreedOnly bool
 }
 
 // LifeMsg names a message of such an observer.
@@ -78,6 +80,7 @@ type Step struct {
 	Quorate      bool
 	Joined, Left []uint32
 	Frames       int
+	Safe         bool // of a LifeSend
 	// NoToken is how long the token had been absent at a LifeQuorum.
 	NoToken time.Duration
 }
@@ -153,6 +156,9 @@ func CheckLives(lives []*Life, opt Options) []Violation {
 		c.lifeStatus(t)
 	}
 	c.lifeCausal(ts)
+	if !opt.Forgetful {
+		c.lifeSafe(ts)
+	}
 	for a, p := range ts {
 		for _, q := range ts[a+1:] {
 			c.lifeOrder(p, q)
@@ -327,6 +333,8 @@ func (c *checker) lifePair(p, q *lifeTrack) {
 			c.fail(Transitional, []string{p.at(sp.trans), q.at(sq.trans)}, "two that come along have different transitional sets")
 		case !slices.Contains(sp.along, q.Node):
 			c.fail(Transitional, []string{p.at(sp.from), p.at(sp.trans), q.at(sq.trans)}, "two that go from one ring to the same next one do not come along with each other")
+		case c.opt.Safe && p.AgreedOnly != q.AgreedOnly: // only one of them postpones messages to the transitional configuration
+			c.lifeSet(p, q, sp, sq, sp.from, sp.to, sq.from, sq.to)
 		default:
 			c.lifeSet(p, q, sp, sq, sp.from, sp.trans, sq.from, sq.trans)
 			c.lifeSet(p, q, sp, sq, sp.trans, sp.to, sq.trans, sq.to)

@@ -16,8 +16,7 @@
 // all histories at once. A violation quotes the few events that contradict each
 // other, because "order differs" about a million lines helps nobody.
 //
-// Safe delivery is no property of its own: 3.1 carries the guarantee in its frames and delivers in agreed order all the same.
-// What is left of it is SameSet: what one delivers, all that go on with it deliver.
+// [SafeDelivery] depends on transitional configurations, so only CheckLives checks it.
 //
 // Three things test the checks:
 //

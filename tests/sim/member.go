@@ -242,7 +242,11 @@ func (m *member) send(size int, flags uint32) {
 	}
 	m.c.sent++
 	m.fin = m.fin || flags&history.FlagFin != 0
-	m.conn.send(ipcmsg.CPGMcastRequest{Guarantee: ipcmsg.CPGAgreed, Payload: payload}.Append(nil))
+	request := ipcmsg.CPGMcastRequest{Guarantee: ipcmsg.CPGAgreed, Payload: payload}
+	if m.c.Plan.sendsSafe(m.h, m.sent) {
+		request.Guarantee = ipcmsg.CPGSafe
+	}
+	m.conn.send(request.Append(nil))
 }
 
 // reply takes an answer.

@@ -20,9 +20,10 @@ var (
 	guardedMode      = seedMode{"GUARDIANS", NewGuardedPlan}
 	administeredMode = seedMode{"ADMIN", NewAdministeredPlan}
 	replacedMode     = seedMode{"REPLACE", NewReplacedPlan}
+	safeMode         = seedMode{"SAFE", NewSafePlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

@@ -313,5 +313,5 @@ func TestCodeMutants(t *testing.T) {
 }
 
 func codeMutants() []codeMutant {
-	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants)
+	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants, safeMutants)
 }

@@ -70,6 +70,8 @@ type Plan struct {
 	Large            float64
 	LargeSize        int
 	SpyEvery         time.Duration
+	// SafeEvery makes every so many messages of a client or observer safe; 0 is none.
+	SafeEvery int
 	// Maps makes clients change and follow the configuration map.
 	Maps bool
 

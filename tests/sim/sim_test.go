@@ -35,7 +35,7 @@ func env(t *testing.T, key string, def uint64) uint64 {
 
 // TestSim runs SEEDS seeds, from FIRST on, or with their log the one that SEED names or the plan in the file PLAN. With PARTIAL=1
 // they are seeds of partial networks, with GUARDIANS=1 the usual ones with guardians, with REPLACE=1 those with daemons that are
-// replaced while they run, with ADMIN=1 those with a configuration that changes.
+// replaced while they run, with ADMIN=1 those with a configuration that changes, with SAFE=1 those with safe messages.
 func TestSim(t *testing.T) {
 	mode := selectedMode(os.Getenv)
 	if s := os.Getenv("SEED"); s != "" {
@@ -97,6 +97,15 @@ func TestReplaced(t *testing.T) {
 		seeds = 10
 	}
 	runSeeds(t, 1, seeds, replacedMode)
+}
+
+// TestSafeDelivery mixes safe and agreed messages, under all faults.
+func TestSafeDelivery(t *testing.T) {
+	seeds := uint64(200)
+	if testing.Short() {
+		seeds = 10
+	}
+	runSeeds(t, 1, seeds, safeMode)
 }
 
 func runSeeds(t *testing.T, first, seeds uint64, mode seedMode) {

@@ -50,7 +50,7 @@ func (s *spy) Init(api service.API) error {
 	if s.life != nil {
 		return nil // another process has begun it
 	}
-	s.life = &history.Life{Node: uint32(s.p.h.id), Number: uint64(s.p.h.life)}
+	s.life = &history.Life{Node: uint32(s.p.h.id), Number: uint64(s.p.h.life), AgreedOnly: s.p.c.Plan.agreedOnly(s.p.h)}
 	s.p.c.lives = append(s.p.c.lives, s.life)
 	return nil
 }
@@ -100,12 +100,17 @@ func (s *spy) send() {
 	binary.NativeEndian.PutUint64(msg[16:], uint64(s.p.h.id))
 	binary.NativeEndian.PutUint64(msg[24:], s.life.Number)
 	binary.NativeEndian.PutUint64(msg[32:], s.sent+1)
-	if s.api.Mcast(totem.Agreed, msg) == nil {
+	// Like clients, which are the only senders of safe messages, it sends none during a synchronization.
+	safe, guarantee := s.p.c.Plan.sendsSafe(s.p.h, s.sent+1) && !s.p.node.Router().Syncing(), totem.Agreed
+	if safe {
+		guarantee = totem.Safe
+	}
+	if s.api.Mcast(guarantee, msg) == nil {
 		s.sent++
 		if len(msg) > spySize && s.p.node.Router().Syncing() {
 			s.long = append(s.long, s.sent)
 		}
-		s.record(history.Step{Kind: history.LifeSend, Msg: history.LifeMsg{Node: s.life.Node, Life: s.life.Number, Seq: s.sent}})
+		s.record(history.Step{Kind: history.LifeSend, Safe: safe, Msg: history.LifeMsg{Node: s.life.Node, Life: s.life.Number, Seq: s.sent}})
 	}
 }
 
