@@ -23,7 +23,7 @@
 //
 // [TestLibraries] keeps the daemon and changes the client libraries instead: Debian's and ours in turn under one and the
 // same program, on a daemon of each kind. What they cost beside messages is testdata/libload.c. [TestProtocols] changes the
-// protocol that our library speaks to our daemon.
+// protocol that our library speaks to our daemon, and [TestSafeLatency] the delivery guarantee.
 //
 // [TestCkptbench] is about checkpoints: our service beside openais 1.1.4, with openais' own program and library.
 //

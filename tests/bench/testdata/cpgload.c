@@ -4,6 +4,7 @@
  *   cpgload flood   BYTES SECONDS   one thread sends as fast as it may, one counts
  *   cpgload plain   BYTES SECONDS   one thread sends what is taken, then dispatches what is there
  *   cpgload latency BYTES SECONDS   one message in flight; "call" is the sending call alone
+ *   cpgload safe    BYTES SECONDS   the same with safe delivery
  *   cpgload request BYTES SECONDS   one request after the other, and its reply
  *
  * The first quarter of a second is not counted. Prints "name=value" lines. A fourth argument is the group's name.
@@ -151,6 +152,7 @@ static int by_value(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+static cpg_guarantee_t guarantee = CPG_TYPE_AGREED;
 static uint64_t called; /* when the sending call was over */
 
 /* message is the time from sending one to its delivery. */
@@ -159,7 +161,7 @@ static void message(struct iovec *iov)
 	unsigned long before = atomic_load(&own);
 	cs_error_t err;
 
-	while ((err = cpg_mcast_joined(handle, CPG_TYPE_AGREED, iov, 1)) == CS_ERR_TRY_AGAIN)
+	while ((err = cpg_mcast_joined(handle, guarantee, iov, 1)) == CS_ERR_TRY_AGAIN)
 		;
 	if (err != CS_OK)
 		die("cpg_mcast_joined", err);
@@ -219,7 +221,7 @@ int main(int argc, char **argv)
 	cs_error_t err;
 
 	if (argc < 4 || argc > 5 || (argc == 5 && strlen(argv[4]) > CPG_MAX_NAME_LENGTH)) {
-		fprintf(stderr, "usage: cpgload flood|plain|latency|request BYTES SECONDS [GROUP]\n");
+		fprintf(stderr, "usage: cpgload flood|plain|latency|safe|request BYTES SECONDS [GROUP]\n");
 		return 2;
 	}
 	if (argc == 5) {
@@ -238,6 +240,8 @@ int main(int argc, char **argv)
 		usleep(1000);
 	if (err != CS_OK)
 		die("cpg_join", err);
+	if (!strcmp(argv[1], "safe"))
+		guarantee = CPG_TYPE_SAFE;
 	if (!strcmp(argv[1], "flood"))
 		flood(&iov, length);
 	else if (!strcmp(argv[1], "plain"))
