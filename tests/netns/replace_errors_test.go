@@ -80,3 +80,14 @@ func TestReplacePaths(t *testing.T) {
 		t.Errorf("a missing file is attributed to the sandbox: %s", out)
 	}
 }
+
+// The log level does not affect a live upgrade.
+func TestReplaceWhileTracing(t *testing.T) {
+	t.Parallel()
+	c := New(t, Options{Daemon: GoDaemon(t), Logging: []KV{{Key: "debug", Value: "trace"}}})
+	ring := c.UpAndFormed(patience)
+	c.Node(1).Exec(BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), "--replace")
+	if after := c.WaitRing(patience); after != ring {
+		t.Errorf("the ring changed from %s to %s", ring, after)
+	}
+}

@@ -16,7 +16,7 @@ var ErrHandover = errors.New("this transport does not support live upgrade")
 // Hand saves the node's membership in the ring with all messages that are under way, between two turns of the loop. Restoring it takes
 // the place of Start.
 func (d *Driver) Hand(s *handover.State) {
-	machine, ok := d.machine.(interface{ Hand(*handover.State) })
+	machine, ok := d.untraced().(interface{ Hand(*handover.State) })
 	carrier, also := d.cfg.Transport.(transport.Hander)
 	if !ok || !also {
 		s.Fail(ErrHandover)

@@ -20,6 +20,14 @@ func (d *Driver) FollowLog() {
 	}
 }
 
+// untraced returns the machine without its logging wrapper.
+func (d *Driver) untraced() protocol {
+	if t, ok := d.machine.(*traced); ok {
+		return t.protocol
+	}
+	return d.machine
+}
+
 // traced is a machine whose inputs and outputs are logged.
 type traced struct {
 	protocol
