@@ -26,7 +26,7 @@ PROGRAMS    := $(DAEMON) $(PLUGIN_HOST) $(SIMULATOR) $(LAB) $(TOOLS)
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
-CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
+CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
 API_VERSION ?= 3.2.0
 # The packages set this to libqb: programs that are built against upstream's .pc files get -lqb from them.
 PC_REQUIRES ?=
@@ -147,8 +147,8 @@ lint: ## gofmt, go vet, import rules, golangci-lint on new files
 
 pkgconfig: ## generate the pkg-config files
 	@mkdir -p $(BUILDDIR)
-	@for l in corosync $(CLIENT_LIBS); do f=lib$$l.pc; in=library; \
-	  case $$l in corosync) f=corosync.pc; in=corosync;; Sa*) in=openais;; esac; \
+	@for l in corosync corosync-plugin $(CLIENT_LIBS); do f=lib$$l.pc; in=library; \
+	  case $$l in corosync|corosync-plugin) f=$$l.pc; in=$$l;; coroipcc) in=$$l;; Sa*) in=openais;; esac; \
 	  sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@INCLUDEDIR@|$(patsubst $(PREFIX)/%,$${prefix}/%,$(INCLUDEDIR))|; s|@VERSION@|$(API_VERSION)|'"; \
 	  s|@NAME@|$$l|; s|@REQUIRES@|$(PC_REQUIRES)|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
 
@@ -177,10 +177,9 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 # Without our libraries, these files would shadow those of the distribution's.
 .PHONY: install-dev
 install-dev: pkgconfig
-	$(INSTALL) -d $(DESTDIR)$(INCLUDEDIR)/corosync $(DESTDIR)$(INCLUDEDIR)/openais $(DESTDIR)$(PCDIR) $(DESTDIR)$(MANDIR)/man3
-	$(INSTALL) -m 0644 include/corosync/*.h $(DESTDIR)$(INCLUDEDIR)/corosync/
-	$(INSTALL) -m 0644 include/openais/*.h $(DESTDIR)$(INCLUDEDIR)/openais/
-	$(INSTALL) -m 0644 $(patsubst %,$(BUILDDIR)/lib%.pc,$(CLIENT_LIBS)) $(BUILDDIR)/corosync.pc $(DESTDIR)$(PCDIR)/
+	$(INSTALL) -d $(DESTDIR)$(PCDIR) $(DESTDIR)$(MANDIR)/man3
+	@for h in $(HEADERS:include/%=%); do $(INSTALL) -D -m 0644 include/$$h $(DESTDIR)$(INCLUDEDIR)/$$h || exit 1; done
+	$(INSTALL) -m 0644 $(patsubst %,$(BUILDDIR)/lib%.pc,$(CLIENT_LIBS)) $(BUILDDIR)/corosync.pc $(BUILDDIR)/corosync-plugin.pc $(DESTDIR)$(PCDIR)/
 	GOOS= GOARCH= CGO_ENABLED=0 $(GO) run ./packaging/gen man3 include/corosync $(BUILDDIR)/man3
 	$(INSTALL) -m 0644 $(BUILDDIR)/man3/*.3 $(DESTDIR)$(MANDIR)/man3/
 

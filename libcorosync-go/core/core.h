@@ -46,7 +46,7 @@ struct core_record {
 	uint32_t server_uid, server_gid;
 	struct core_map maps[8];
 	uint64_t words[8]; /* the protocol's own; libqb's shared memory: size of the three rings in words */
-	char path[256];
+	char path[256];    /* for open: empty, or a coroipc socket; `words` then begins with the sizes of its three buffers */
 	void *core; /* the core's own state, valid for the core that made it only */
 };
 

@@ -36,13 +36,22 @@ func (c *client) start(p int, r *C.struct_core_record) error {
 		r.fd, r.poll_for = C.int32_t(q.Setup()), unix.POLLIN
 		return nil
 	}
-	k, err := coroipc.Start(int(r.number), C.CORE_MAX_MESSAGE)
+	k, err := startCoroIPC(r)
 	if err != nil {
 		return err
 	}
 	c.opening = k
 	r.fd, r.poll_for = C.int32_t(k.Fd()), C.int32_t(k.Wants())
 	return nil
+}
+
+// startCoroIPC begins with coroipc. Only libcoroipcc chooses the socket and the sizes of the buffers.
+func startCoroIPC(r *C.struct_core_record) (*coroipc.Client, error) {
+	if r.path[0] == 0 {
+		return coroipc.Start(int(r.number), C.CORE_MAX_MESSAGE)
+	}
+	sizes := coroipc.Buffers{Request: int(r.words[0]), Response: int(r.words[1]), Events: int(r.words[2])}
+	return coroipc.StartAt(C.GoString(&r.path[0]), int(r.number), sizes)
 }
 
 // startQB begins with libqb's protocol, unless the C side has.

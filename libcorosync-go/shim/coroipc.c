@@ -82,6 +82,9 @@ static void take(const struct core_record *r, enum stream which) { sem_trywait(s
 
 const struct memory coroipc = { write_request, peek, reclaim, count, take };
 
+int shim_coroipc_congested(const struct shim *o) { return __atomic_load_n(word(&o->record, FLOW), __ATOMIC_SEQ_CST) != 0; }
+int shim_coroipc_closed(const struct shim *o) { return closed(&o->record); }
+
 void coroipc_ask(const struct shim *o)
 {
 	if (o->record.kind == CORE_KIND_COROIPC)
@@ -94,6 +97,6 @@ void coroipc_ask(const struct shim *o)
  */
 void coroipc_hint(const struct shim *o)
 {
-	if (o->record.kind == CORE_KIND_COROIPC && __atomic_load_n(word(&o->record, FLOW), __ATOMIC_SEQ_CST) != 0)
+	if (o->record.kind == CORE_KIND_COROIPC && shim_coroipc_congested(o))
 		coroipc_ask(o);
 }

@@ -324,7 +324,8 @@ static int slice_ms(const struct shim *o)
 	return ms < SLICE_MS ? ms : SLICE_MS;
 }
 
-cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object)
+/* open_to connects to what `target` describes: a record with only the fields that the core's open reads. */
+static cs_error_t open_to(const struct core_record *target, enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object)
 {
 	struct opening a;
 	struct pollfd fd;
@@ -333,8 +334,8 @@ cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argu
 	const char *wanted = getenv("COROSYNC_IPC");
 	int rc, greeted = -1, ms = -1;
 
-	if (services[kind].name != NULL && (wanted == NULL || *wanted == 0 || strcmp(wanted, "qb") == 0))
-		greeted = qb_greet(services[kind].name);
+	if (target->service != NULL && (wanted == NULL || *wanted == 0 || strcmp(wanted, "qb") == 0))
+		greeted = qb_greet(target->service);
 	a.p = core_get(&error);
 	if (a.p != NULL)
 		error = shim_new(kind, &a.o);
@@ -345,8 +346,10 @@ cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argu
 	}
 	a.o->timeout = timeout;
 	a.o->timeout_argument = argument;
-	a.o->record.service = services[kind].name;
-	a.o->record.number = services[kind].number;
+	a.o->record.service = target->service;
+	a.o->record.number = target->number;
+	memcpy(a.o->record.path, target->path, sizeof(target->path));
+	memcpy(a.o->record.words, target->words, sizeof(target->words));
 	a.o->record.wanted = wanted;
 	a.o->record.fd = greeted;
 	mask = core_enter();
@@ -374,6 +377,21 @@ cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argu
 	a.o->generation = a.p->generation;
 	*object = a.o;
 	return CS_OK;
+}
+
+cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object)
+{
+	const struct core_record target = { .service = services[kind].name, .number = services[kind].number };
+
+	return open_to(&target, kind, timeout, argument, object);
+}
+
+cs_error_t shim_open_coroipc(const char *socket_name, int32_t service, const uint64_t sizes[3], struct shim **object)
+{
+	struct core_record target = { .number = service, .words = { sizes[0], sizes[1], sizes[2] } };
+
+	strncpy(target.path, socket_name, sizeof(target.path) - 1);
+	return open_to(&target, SHIM_COROIPCC, NULL, NULL, object);
 }
 
 /* --- requests --- */

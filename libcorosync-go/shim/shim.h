@@ -43,6 +43,7 @@ enum shim_kind {
 	SHIM_SA_CHANNEL,
 	SHIM_SA_EVENT,
 	SHIM_SA_QUEUE,
+	SHIM_COROIPCC, /* a connection to the service that the application names */
 };
 
 struct shim_chunk;
@@ -96,6 +97,13 @@ EXPORT cs_error_t shim_open(enum shim_kind kind, struct shim **object);
 
 /* shim_open_timed is shim_open for a connection whose setup and requests give up when `timeout` says so. */
 EXPORT cs_error_t shim_open_timed(enum shim_kind kind, shim_timeout timeout, void *argument, struct shim **object);
+
+/* shim_open_coroipc is shim_open for SHIM_COROIPCC. `sizes` are those of the request, response and event buffers. */
+EXPORT cs_error_t shim_open_coroipc(const char *socket_name, int32_t service, const uint64_t sizes[3], struct shim **object);
+
+/* For a coroipc connection: whether the service queues events for lack of space, and whether it has closed the connection. */
+EXPORT int shim_coroipc_congested(const struct shim *object);
+EXPORT int shim_coroipc_closed(const struct shim *object);
 
 /* shim_hung_up reports, without waiting, whether a connection has ended. */
 EXPORT int shim_hung_up(const struct shim *object);

@@ -22,6 +22,8 @@ var clientHeaders = []struct{ file, page, about string }{
 	{"confdb.h", "confdb_overview", "corosync 1.x object database"},
 	{"evs.h", "evs_overview", "corosync 1.x extended virtual synchrony messaging"},
 	{"pload.h", "pload_overview", "corosync 1.x load generator"},
+	{"coroipcc.h", "coroipcc_overview", "corosync 1.x IPC for the clients of a service"},
+	{"engine/logsys.h", "logsys_overview", "corosync 1.x logging and flight recorder"},
 }
 
 // functionPages writes a page for each function of the client libraries, and one about each header, into a directory. They are
