@@ -91,18 +91,13 @@ static int ipc_dispatch_send(void *conn, const void *msg, size_t length)
 
 static void ipc_refcnt(void *conn) { (void)conn; }
 
-struct source {
-	uint32_t nodeid __attribute__((aligned(8)));
-	void *conn __attribute__((aligned(8)));
-};
-
-static void ipc_source_set(struct source *s, void *conn)
+static void ipc_source_set(mar_message_source_t *s, void *conn)
 {
 	s->nodeid = this_node;
 	s->conn = conn;
 }
 
-static int ipc_source_is_local(const struct source *s) { return s->nodeid == this_node; }
+static int ipc_source_is_local(const mar_message_source_t *s) { return s->nodeid == this_node; }
 
 /* --- timers, and work for later --- */
 
@@ -110,6 +105,8 @@ struct work {
 	uint64_t handle, at; /* nanoseconds of the time of day; 0 is at once */
 	void (*timer)(void *data);
 	int (*again)(const void *data); /* -1: call it again */
+	int (*token)(enum totem_callback_token_type type, const void *data); /* likewise */
+	enum totem_callback_token_type type;
 	void *data;
 	struct work *next;
 };
@@ -117,7 +114,7 @@ struct work {
 static struct work *works; /* the earliest first */
 static uint64_t last_handle;
 
-static uint64_t now(void)
+static unsigned long long now(void)
 {
 	struct timespec t;
 
@@ -135,7 +132,7 @@ static void insert(struct work *w)
 	*p = w;
 }
 
-static uint64_t add(uint64_t at, void (*timer)(void *), int (*again)(const void *), const void *data)
+static struct work *add(uint64_t at, void (*timer)(void *), int (*again)(const void *), const void *data)
 {
 	struct work *w = calloc(1, sizeof *w);
 
@@ -147,16 +144,16 @@ static uint64_t add(uint64_t at, void (*timer)(void *), int (*again)(const void 
 	w->again = again;
 	w->data = (void *)data;
 	insert(w);
-	return w->handle;
+	return w;
 }
 
-static int timer_add_absolute(uint64_t at, void *data, void (*fn)(void *), uint64_t *handle)
+static int timer_add_absolute(unsigned long long at, void *data, void (*fn)(void *), corosync_timer_handle_t *handle)
 {
-	*handle = add(at, fn, NULL, data);
+	*handle = (void *)(uintptr_t)add(at, fn, NULL, data)->handle;
 	return 0;
 }
 
-static int timer_add_duration(uint64_t duration, void *data, void (*fn)(void *), uint64_t *handle)
+static int timer_add_duration(unsigned long long duration, void *data, void (*fn)(void *), corosync_timer_handle_t *handle)
 {
 	return timer_add_absolute(now() + duration, data, fn, handle);
 }
@@ -180,24 +177,30 @@ static void work_delete(uint64_t handle)
 	}
 }
 
-static uint64_t timer_expire_time_get(uint64_t handle)
+static void timer_cancel(corosync_timer_handle_t handle) { work_delete((uintptr_t)handle); }
+
+static unsigned long long timer_expire_time_get(corosync_timer_handle_t handle)
 {
-	struct work *w = *find_work(handle);
+	struct work *w = *find_work((uintptr_t)handle);
 
 	return w != NULL ? w->at : 0;
 }
 
 static int schedwrk_create(uint64_t *handle, int (*fn)(const void *), const void *context)
 {
-	*handle = add(0, NULL, fn, context);
+	*handle = add(0, NULL, fn, context)->handle;
 	return 0;
 }
 
-static int totem_callback_token_create(void **out, int type, int once, int (*fn)(int, const void *), const void *data)
+static int totem_callback_token_create(void **out, enum totem_callback_token_type type, int once,
+				       int (*fn)(enum totem_callback_token_type, const void *), const void *data)
 {
-	(void)type;
+	struct work *w = add(0, NULL, NULL, data);
+
 	(void)once;
-	*out = (void *)(uintptr_t)add(0, NULL, (int (*)(const void *))(void *)fn, data);
+	w->token = fn;
+	w->type = type;
+	*out = (void *)(uintptr_t)w->handle;
 	return 0;
 }
 
@@ -224,7 +227,7 @@ void work_run(void)
 
 	while ((w = works) != NULL && w->at <= t && w->handle <= last) {
 		works = w->next;
-		if (w->again != NULL && w->again(w->data) == -1) {
+		if ((w->again != NULL && w->again(w->data) == -1) || (w->token != NULL && w->token(w->type, w->data) == -1)) {
 			w->next = again;
 			again = w;
 			continue;
@@ -314,10 +317,8 @@ static const char *totem_ifaces_print(unsigned int node)
 
 /* --- quorum --- */
 
-typedef void (*quorum_callback)(int quorate, void *context);
-
 static struct {
-	quorum_callback fn;
+	quorum_callback_fn_t fn;
 	void *context;
 } watchers[16];
 static int quorate = 1, watcher_count;
@@ -333,7 +334,7 @@ void quorum_set(int now_quorate)
 
 static int quorum_is_quorate(void) { return quorate; }
 
-static int quorum_register_callback(quorum_callback fn, void *context)
+static int quorum_register_callback(quorum_callback_fn_t fn, void *context)
 {
 	if (watcher_count == 16)
 		return -1;
@@ -344,43 +345,61 @@ static int quorum_register_callback(quorum_callback fn, void *context)
 
 /* --- ends --- */
 
-static void error_memory_failure(void)
+__attribute__((noreturn)) static void error_memory_failure(void)
 {
 	fprintf(stderr, "corosync-plugin: out of memory\n");
 	exit(1);
 }
 
-static void fatal_error(int error, const char *file, unsigned int line)
+__attribute__((noreturn)) static void fatal_error(cs_fatal_error_t error, const char *file, unsigned int line)
 {
 	fprintf(stderr, "corosync-plugin: fatal error %d at %s:%u\n", error, file, line);
 	exit(1);
 }
 
-/* absent stands for what plug-ins of others never needed. */
-static int absent(void) { return -1; }
+/* --- the table --- */
 
-#define AT(offset) [(offset) / 8]
-#define F(fn) (void *)(fn)
+/* The functions that the host lacks, with the value that reports a failure. Each logs its first call. */
+#define UNSUPPORTED(X) \
+	X(object_priv_set, -1) X(object_priv_get, -1) X(object_destroy, -1) X(object_valid_set, -1) X(object_key_valid_set, -1) \
+	X(object_key_replace, -1) X(object_key_delete, -1) X(object_iter_reset, -1) X(object_iter, -1) X(object_key_iter_reset, -1) \
+	X(object_key_iter, -1) X(object_key_iter_from, -1) X(object_dump, -1) X(object_track_start, -1) X(object_track_stop, -1) \
+	X(object_write_config, -1) X(object_reload_config, -1) X(object_key_increment, -1) X(object_key_decrement, -1) \
+	X(object_key_create_typed, -1) X(object_key_get_typed, -1) X(object_key_iter_typed, -1) \
+	X(totem_ring_reenable, -1) X(totem_crypto_set, -1) X(totem_get_stats, 0) \
+	X(tpg_init, -1) X(tpg_exit, -1) X(tpg_join, -1) X(tpg_leave, -1) X(tpg_joined_mcast, -1) X(tpg_joined_reserve, -1) \
+	X(tpg_joined_release, -1) X(tpg_groups_mcast, -1) X(tpg_groups_reserve, -1) X(tpg_groups_release, -1) \
+	X(sync_request, -1) X(quorum_unregister_callback, -1) X(quorum_initialize, -1) \
+	X(service_link_and_init, -1) X(service_unlink_and_exit, -1) X(shutdown_request, -1) X(state_dump, -1) \
+	X(poll_handle_get, -1) X(poll_dispatch_add, -1) X(poll_dispatch_delete, -1)
 
-void *api_functions[664 / 8] = {
-	AT(0) = F(object_create), AT(16) = F(object_key_create), AT(48) = F(object_find_create), AT(56) = F(object_find_next),
-	AT(64) = F(object_find_destroy), AT(72) = F(object_key_get), AT(136) = F(object_parent_get), AT(144) = F(object_name_get),
-	AT(216) = F(timer_add_duration), AT(224) = F(timer_add_absolute), AT(232) = F(work_delete), AT(240) = F(now),
-	AT(248) = F(timer_expire_time_get), AT(256) = F(ipc_source_set), AT(264) = F(ipc_source_is_local),
-	AT(272) = F(ipc_private_data_get), AT(280) = F(ipc_response_send), AT(288) = F(ipc_response_iov_send),
-	AT(296) = F(ipc_dispatch_send), AT(304) = F(ipc_dispatch_iov_send), AT(312) = F(ipc_refcnt), AT(320) = F(ipc_refcnt),
-	AT(328) = F(totem_nodeid_get), AT(336) = F(totem_family_get), AT(352) = F(totem_mcast), AT(360) = F(totem_ifaces_get),
-	AT(368) = F(totem_ifaces_print), AT(376) = F(totem_ip_print), AT(392) = F(totem_callback_token_create),
-	AT(480) = F(schedwrk_create), AT(488) = F(work_delete), AT(504) = F(quorum_is_quorate), AT(512) = F(quorum_register_callback),
-	AT(536) = F(lcr_ifact_reference), AT(544) = F(lcr_ifact_release), AT(568) = F(error_memory_failure), AT(576) = F(fatal_error),
-	AT(640) = F(schedwrk_create),
+#define DEFINE(name, failure) \
+	static long no_##name(void) \
+	{ \
+		static int logged; \
+		if (!logged) \
+			log_printf(LOGSYS_LEVEL_WARNING, "the plug-in has called " #name ", which is not supported"); \
+		logged = 1; \
+		return failure; \
+	}
+UNSUPPORTED(DEFINE)
+
+#define MEMBER(name) .name = name
+#define NO_MEMBER(name, failure) .name = (void *)no_##name,
+
+struct corosync_api_v1 api = {
+	MEMBER(object_create), MEMBER(object_key_create), MEMBER(object_key_get), MEMBER(object_parent_get), MEMBER(object_name_get),
+	MEMBER(object_find_create), MEMBER(object_find_next), MEMBER(object_find_destroy),
+	MEMBER(timer_add_duration), MEMBER(timer_add_absolute), MEMBER(timer_expire_time_get),
+	.timer_delete = timer_cancel, .timer_time_get = now,
+	MEMBER(ipc_source_set), MEMBER(ipc_source_is_local), MEMBER(ipc_private_data_get),
+	MEMBER(ipc_response_send), MEMBER(ipc_response_iov_send), MEMBER(ipc_dispatch_send), MEMBER(ipc_dispatch_iov_send),
+	.ipc_refcnt_inc = ipc_refcnt, .ipc_refcnt_dec = ipc_refcnt,
+	MEMBER(totem_nodeid_get), MEMBER(totem_family_get), MEMBER(totem_mcast), MEMBER(totem_ifaces_get), MEMBER(totem_ifaces_print),
+	MEMBER(totem_ip_print), MEMBER(totem_callback_token_create),
+	MEMBER(schedwrk_create), .schedwrk_create_nolock = schedwrk_create, .schedwrk_destroy = work_delete,
+	MEMBER(quorum_is_quorate), MEMBER(quorum_register_callback),
+	.plugin_interface_reference = lcr_ifact_reference, .plugin_interface_release = lcr_ifact_release,
+	MEMBER(error_memory_failure), MEMBER(fatal_error),
+	UNSUPPORTED(NO_MEMBER)
 };
-
-void api_begin(void)
-{
-	size_t i;
-
-	for (i = 0; i < sizeof api_functions / sizeof *api_functions; i++)
-		if (api_functions[i] == NULL)
-			api_functions[i] = F(absent);
-}

@@ -7,8 +7,6 @@
 
 #include "plugin.h"
 
-#define ROOT 0xffffffff00000000ull /* what plug-ins call the root */
-
 struct key {
 	char *name, *value;
 	size_t name_length, length;
@@ -52,7 +50,7 @@ static void *grow(void *list, size_t count, size_t size)
 
 static struct object *object_of(uint64_t handle)
 {
-	handle = handle == ROOT ? 0 : handle;
+	handle = handle == OBJECT_PARENT_HANDLE ? 0 : handle;
 	return handle < object_count ? &objects[handle] : NULL;
 }
 
@@ -61,7 +59,7 @@ int object_create(uint64_t parent, uint64_t *out, const void *name, size_t lengt
 	if (object_of(parent) == NULL && object_count > 0)
 		return -1;
 	objects = grow(objects, object_count, sizeof *objects);
-	objects[object_count].parent = parent == ROOT ? 0 : parent;
+	objects[object_count].parent = parent == OBJECT_PARENT_HANDLE ? 0 : parent;
 	objects[object_count].name = copy(name, length);
 	objects[object_count].length = length;
 	*out = object_count++;
@@ -105,7 +103,7 @@ int object_find_create(uint64_t parent, const void *name, size_t length, uint64_
 	if (object_of(parent) == NULL)
 		return -1;
 	finds = grow(finds, find_count, sizeof *finds);
-	finds[find_count].parent = parent == ROOT ? 0 : parent;
+	finds[find_count].parent = parent == OBJECT_PARENT_HANDLE ? 0 : parent;
 	finds[find_count].name = length > 0 ? copy(name, length) : NULL;
 	finds[find_count].length = length;
 	finds[find_count].next = 1;

@@ -11,12 +11,10 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
-#include <syslog.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -37,6 +35,7 @@ static void fail(const char *what)
 
 void tell(int kind, uint32_t number, uint64_t client, const struct iovec *iov, int count)
 {
+	static pthread_mutex_t writing = PTHREAD_MUTEX_INITIALIZER; /* a plug-in's own threads may log */
 	static const char zeros[8];
 	struct iovec v[64];
 	struct frame f = { .kind = (uint16_t)kind, .number = number, .client = client };
@@ -57,6 +56,7 @@ void tell(int kind, uint32_t number, uint64_t client, const struct iovec *iov, i
 	v[count + 1].iov_len = f.size - sizeof f - f.length;
 	left = f.size;
 	i = 0;
+	pthread_mutex_lock(&writing);
 	while (left > 0) {
 		n = writev(LINE, v + i, count + 2 - i);
 		if (n < 0 && errno == EINTR)
@@ -71,67 +71,19 @@ void tell(int kind, uint32_t number, uint64_t client, const struct iovec *iov, i
 			v[i].iov_len -= (size_t)n;
 		}
 	}
+	pthread_mutex_unlock(&writing);
 }
 
 static void say(int kind, uint32_t number, uint64_t client) { tell(kind, number, client, NULL, 0); }
 
 /* --- log --- */
 
-/* A message identifies its subsystem and level in one word: bits 0 to 2 are the level, 10 to 31 the kind. */
-#define LEVEL_OF(rec) ((rec) & 7)
-#define KIND_OF(rec) ((rec) >> 10)
-#define KIND_LOG 0x3ffffeu
-
-char logsys_rec_end; /* plug-ins end their records with its address */
-
-int _logsys_subsys_create(const char *name)
+/* The host contains liblogsys, and its symbols take precedence over those of a liblogsys.so that a plug-in links. */
+static void forward_log(int level, const char *text)
 {
-	static int next;
+	struct iovec v = { (void *)text, strcspn(text, "\n") };
 
-	(void)name;
-	return next < 63 ? next++ : -1;
-}
-
-void _logsys_log_vprintf(unsigned int rec, const char *function, const char *file, int line, const char *format, va_list list)
-{
-	char text[1024];
-	struct iovec v = { text, 0 };
-
-	(void)function;
-	(void)file;
-	(void)line;
-	if (KIND_OF(rec) != KIND_LOG)
-		return;
-	vsnprintf(text, sizeof text, format, list);
-	v.iov_len = strcspn(text, "\n");
-	tell(FROM_LOG, LEVEL_OF(rec), 0, &v, 1);
-}
-
-void _logsys_log_printf(unsigned int rec, const char *function, const char *file, int line, const char *format, ...)
-{
-	va_list list;
-
-	va_start(list, format);
-	_logsys_log_vprintf(rec, function, file, line, format, list);
-	va_end(list);
-}
-
-/* The flight recorder had these. They never went to the log. */
-void _logsys_log_rec(unsigned int rec, const char *function, const char *file, int line, ...)
-{
-	(void)rec;
-	(void)function;
-	(void)file;
-	(void)line;
-}
-
-static void complain(const char *format, ...)
-{
-	va_list list;
-
-	va_start(list, format);
-	_logsys_log_vprintf(KIND_LOG << 10 | LOG_ERR, "", "", 0, format, list);
-	va_end(list);
+	tell(FROM_LOG, (uint32_t)level, 0, &v, 1);
 }
 
 /* --- registry of components --- */
@@ -181,7 +133,7 @@ static struct lcr_iface *load_more(const char *name, int version, struct lcr_com
 			snprintf(path, sizeof path, "%s/%s", directory, list[i]->d_name);
 			file = dlopen(path, RTLD_NOW);
 			if (file == NULL)
-				complain("%s", dlerror());
+				log_printf(LOGSYS_LEVEL_ERROR, "%s", dlerror());
 			else if ((found = find(name, version, in)) == NULL) {
 				component_count = before; /* it is not what was looked for */
 				dlclose(file);
@@ -232,6 +184,7 @@ int lcr_ifact_release(uint64_t handle)
 /* --- engines --- */
 
 enum { MOST_ENGINES = 8 };
+enum { SERVICE_3X = 32 }; /* from this id on, coroipc carries the services of 3.x */
 
 static struct engine {
 	struct corosync_service_engine *e;
@@ -242,7 +195,7 @@ static struct corosync_service_engine *served; /* the one that clients are for *
 
 static void link_engine(struct lcr_iface *iface)
 {
-	struct corosync_service_engine *(*get)(void) = *(struct corosync_service_engine *(**)(void))iface->interfaces;
+	const struct corosync_service_engine_iface_ver0 *table = (void *)iface->interfaces;
 	struct corosync_service_engine *e;
 	int i;
 
@@ -251,15 +204,15 @@ static void link_engine(struct lcr_iface *iface)
 			return;
 	if (engine_count == MOST_ENGINES)
 		return;
-	e = get();
+	e = table->corosync_get_service_engine_ver0();
 	for (i = engine_count++; i > 0 && engines[i - 1].e->id > e->id; i--)
 		engines[i] = engines[i - 1];
 	engines[i].e = e;
 	engines[i].iface = iface;
 	if (e->config_init_fn != NULL)
-		e->config_init_fn(api_functions);
+		e->config_init_fn(&api);
 	if (e->exec_init_fn != NULL)
-		e->exec_init_fn(api_functions);
+		e->exec_init_fn(&api);
 }
 
 static int synchronises(const struct corosync_service_engine *e) { return e->sync_init != NULL; }
@@ -294,12 +247,16 @@ static void start(const char *name, int version)
 			served = engines[i].e;
 		sync += (uint32_t)synchronises(engines[i].e);
 	}
+	if (served->id >= SERVICE_3X) {
+		fprintf(stderr, "corosync-plugin: service %s has id %u; it must be below %d\n", name, served->id, SERVICE_3X);
+		exit(2);
+	}
 	s.number = served->id;
-	s.inquorate = served->allow_inquorate == 1;
+	s.inquorate = served->allow_inquorate == CS_LIB_ALLOW_INQUORATE;
 	snprintf(s.name, sizeof s.name, "%s", served->name);
 	flow = calloc(1, (size_t)served->lib_engine_count + 1);
 	for (i = 0; i < served->lib_engine_count; i++)
-		flow[i] = served->lib_engine[i].flow_control == 1;
+		flow[i] = served->lib_engine[i].flow_control == CS_LIB_FLOW_CONTROL_REQUIRED;
 	v[1].iov_base = flow;
 	v[1].iov_len = (size_t)served->lib_engine_count;
 	tell(FROM_READY, sync, 0, v, 2);
@@ -327,6 +284,8 @@ static void configuration(int transitional, const struct ring *r)
 			engines[i].e->confchg_fn(transitional, members, r->counts[0], left, r->counts[1], joined, r->counts[2], &id);
 }
 
+typedef void (*sync_init_v2)(const unsigned int *before, size_t, const unsigned int *members, size_t, const struct memb_ring_id *);
+
 static void sync_begin(const struct ring *r)
 {
 	const uint32_t *members = (const uint32_t *)(r + 1), *before = members + r->counts[0];
@@ -338,16 +297,16 @@ static void sync_begin(const struct ring *r)
 
 		if (!synchronises(e))
 			continue;
-		if (e->sync_mode == 0)
-			((sync_init_v1)e->sync_init)(members, r->counts[0], &id);
+		if (e->sync_mode == CS_SYNC_V1_APIV2)
+			((sync_init_v2)(void *)e->sync_init)(before, r->counts[1], members, r->counts[0], &id);
 		else
-			((sync_init_v2)e->sync_init)(before, r->counts[1], members, r->counts[0], &id);
+			e->sync_init(members, r->counts[0], &id);
 	}
 }
 
 static void message(uint32_t from, const void *body, uint32_t length)
 {
-	const struct header *h = body;
+	const coroipc_request_header_t *h = body;
 	int i;
 
 	if (length < sizeof *h)
@@ -380,7 +339,7 @@ static void handle(const struct frame *f, void *body)
 {
 	struct corosync_service_engine *e = NULL;
 	struct client *c = client_of(f->client);
-	const struct header *h = body;
+	const coroipc_request_header_t *h = body;
 	int i;
 
 	if (f->kind >= TO_SYNC_PROCESS && f->kind <= TO_SYNC_ABORT && (e = syncing(f->number)) == NULL) {
@@ -491,7 +450,7 @@ int main(int argc, char **argv)
 		return 2;
 	}
 	directory = argv[1];
-	api_begin();
+	log_sink = forward_log;
 	while ((f = next()) == NULL)
 		if (receive() != 0)
 			return 1;

@@ -76,9 +76,10 @@ $(GLIBC)/symbols: $(SHIMDIR)/glibc-stubs
 
 # The process in which plug-ins of corosync 1.x run. They look for their functions in it.
 # The inline atoi of glibc 2.38 and later would need that release.
-$(BUILDDIR)/corosync-plugin-host: $(wildcard lcr/plugin/*.c lcr/plugin/*.h) $(SHIMDIR)/glibc-start.c $(GLIBC)/symbols
-	$(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra -D__NO_INLINE__ -rdynamic -I$(GLIBC) -o $@ $(filter %.c,$^) \
-	  -Wl,--wrap=__libc_start_main -L$(GLIBC) -ldl
+$(BUILDDIR)/corosync-plugin-host: $(wildcard lcr/plugin/*.c lcr/plugin/*.h) $(call LIBSRC,logsys) $(SHIMDIR)/logsys_parts.h $(HEADERS) \
+  $(SHIMDIR)/glibc-start.c $(GLIBC)/symbols
+	$(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra -D__NO_INLINE__ -fvisibility=hidden -rdynamic -Iinclude/corosync-1.4 -Iinclude -I$(GLIBC) \
+	  -o $@ $(filter %.c,$^) -Wl,--wrap=__libc_start_main -L$(GLIBC) -lpthread -ldl
 
 libs-core: check-arch $(GLIBC)/symbols
 	arch=$$($(GO) env GOARCH) && GOARCH= CGO_ENABLED=0 CC="$(CC)" $(GO) run ./$(COREDIR)/overlay -go "$(GO)" -arch $$arch \
