@@ -18,8 +18,17 @@
  *
  * An object handle is valid only on the connection that returned it.
  *
- * The variable COROSYNC_DEFAULT_CONFIG_IFACE has no effect: there is no database
- * without a daemon.
+ * If the environment variable COROSYNC_DEFAULT_CONFIG_IFACE is set, for example
+ * to corosync_parser, the library works in standalone mode and does not contact
+ * the daemon. Each handle then has a private copy of the configuration, read by
+ * the readers that the variable names; see corosync(8). COROSYNC_MAIN_CONFIG_FILE
+ * can name another corosync.conf. Changes are not saved, and the functions for
+ * events return CS_ERR_NOT_SUPPORTED.
+ *
+ * That copy is in a child process, which runs until confdb_finalize. It is the
+ * corosync executable from PATH or /usr/sbin. If it cannot start or read the
+ * configuration, confdb_initialize returns CS_ERR_LIBRARY, and the reason is on
+ * standard error. After a fork, only one process at a time may use the handle.
  */
 #ifndef COROSYNC_CONFDB_H_DEFINED
 #define COROSYNC_CONFDB_H_DEFINED
@@ -136,6 +145,7 @@ typedef struct {
  * @param callbacks The callbacks, which are copied; may be NULL.
  * @retval CS_ERR_TRY_AGAIN The daemon is not running or not ready yet.
  * @retval CS_ERR_SECURITY The caller's user and group are not authorized.
+ * @retval CS_ERR_LIBRARY In standalone mode, the configuration cannot be read.
  */
 cs_error_t confdb_initialize(
 	confdb_handle_t *handle,

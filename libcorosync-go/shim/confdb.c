@@ -4,10 +4,12 @@
  * The older library has had several requests for one purpose. This one sends those without a limit of 256 bytes for a value. A
  * search is a number that the daemon gives with each object found, and the library keeps for the program.
  */
+#define _GNU_SOURCE
 #include <stdlib.h>
 
 #include <corosync/confdb.h>
 
+#include "confdb_reader.h"
 #include "legacy.h"
 
 enum {
@@ -36,13 +38,14 @@ struct place {
 struct state {
 	confdb_callbacks_t callbacks;
 	struct place *places; /* only grows, so it needs no lock. The daemon bounds the objects */
+	struct reader *reader; /* in standalone mode; otherwise NULL */
 };
 
 _Static_assert(sizeof(struct state) <= sizeof(((struct shim *)0)->extra), "state fits");
 
 static struct state *state_of(struct shim *o) { return (struct state *)&o->extra; }
 
-static void free_places(struct shim *o)
+static void release(struct shim *o)
 {
 	struct place *p, *next;
 
@@ -50,18 +53,49 @@ static void free_places(struct shim *o)
 		next = p->next;
 		free(p);
 	}
+	if (state_of(o)->reader != NULL)
+		reader_stop(state_of(o)->reader);
+}
+
+static cs_error_t open_standalone(struct shim **o)
+{
+	struct reader *reader;
+	cs_error_t error = reader_start(&reader);
+
+	if (error != CS_OK)
+		return error;
+	error = shim_new(SHIM_CONFDB, o);
+	if (error == CS_OK)
+		state_of(*o)->reader = reader;
+	else
+		reader_stop(reader);
+	return error;
+}
+
+/* need_daemon fails for a handle in standalone mode, which has no events. */
+static cs_error_t need_daemon(confdb_handle_t handle)
+{
+	struct shim *o;
+	cs_error_t error = shim_get(handle, SHIM_CONFDB, &o);
+
+	if (error != CS_OK)
+		return error;
+	error = state_of(o)->reader != NULL ? CS_ERR_NOT_SUPPORTED : CS_OK;
+	shim_put(o);
+	return error;
 }
 
 EXPORT cs_error_t confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t *callbacks)
 {
+	const char *readers = secure_getenv("COROSYNC_DEFAULT_CONFIG_IFACE");
 	struct shim *o;
-	cs_error_t error = legacy_open(SHIM_CONFDB, &o);
+	cs_error_t error = readers != NULL && readers[0] != '\0' ? open_standalone(&o) : legacy_open(SHIM_CONFDB, &o);
 
 	if (error != CS_OK)
 		return error;
 	if (callbacks != NULL)
 		state_of(o)->callbacks = *callbacks;
-	o->release = free_places;
+	o->release = release;
 	*handle = o->handle;
 	shim_put(o);
 	return CS_OK;
@@ -69,7 +103,12 @@ EXPORT cs_error_t confdb_initialize(confdb_handle_t *handle, confdb_callbacks_t 
 
 EXPORT cs_error_t confdb_finalize(confdb_handle_t handle) { return legacy_finalize(handle, SHIM_CONFDB); }
 
-EXPORT cs_error_t confdb_fd_get(confdb_handle_t handle, int *fd) { return shim_fd(handle, SHIM_CONFDB, fd); }
+EXPORT cs_error_t confdb_fd_get(confdb_handle_t handle, int *fd)
+{
+	cs_error_t error = need_daemon(handle);
+
+	return error == CS_OK ? shim_fd(handle, SHIM_CONFDB, fd) : error;
+}
 
 EXPORT cs_error_t confdb_context_get(confdb_handle_t handle, const void **context)
 {
@@ -113,13 +152,23 @@ static cs_error_t ask(confdb_handle_t handle, struct request *r, void *reply, si
 {
 	static const unsigned char spare[8];
 	struct iovec iov[3] = { { r->head, r->length }, r->value, { (void *)spare, sizeof(spare) } };
-	int parts = r->value.iov_base != NULL ? 3 : 1;
+	unsigned int parts = r->value.iov_base != NULL ? 3 : 1;
+	struct shim *o;
+	cs_error_t error;
 
 	if (r->value.iov_len > CORE_MAX_MESSAGE)
 		return CS_ERR_TOO_BIG;
 	if (parts == 3)
 		set32(r->head, 0, (uint32_t)(r->length + r->value.iov_len + sizeof(spare)));
-	return legacy_ask(handle, SHIM_CONFDB, iov, (unsigned int)parts, reply, room, least, call);
+	if (need_daemon(handle) == CS_OK)
+		return legacy_ask(handle, SHIM_CONFDB, iov, parts, reply, room, least, call);
+	error = shim_get(handle, SHIM_CONFDB, &o);
+	if (error != CS_OK)
+		return error;
+	call->out[0] = shim_bytes(reply, room);
+	error = reader_ask(state_of(o)->reader, iov, parts, &call->out[0]);
+	shim_put(o);
+	return error == CS_OK && call->out[0].iov_len < least ? CS_ERR_LIBRARY : error;
 }
 
 /* tell is ask where the answer is an error only. */
@@ -677,5 +726,7 @@ static cs_error_t deliver(struct shim *o, struct core_event *e)
 
 EXPORT cs_error_t confdb_dispatch(confdb_handle_t handle, cs_dispatch_flags_t dispatch_types)
 {
-	return shim_dispatch(handle, SHIM_CONFDB, dispatch_types, deliver);
+	cs_error_t error = need_daemon(handle);
+
+	return error == CS_OK ? shim_dispatch(handle, SHIM_CONFDB, dispatch_types, deliver) : error;
 }

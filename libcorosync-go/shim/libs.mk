@@ -39,6 +39,7 @@ LIBVER_SaTmr       := 3.0.0
 LIBVER_SaAmf       := 3.0.0
 LIBDEP_sam         := quorum cmap
 LIBSRC_sam         := sam.c sam_parent.c
+LIBSRC_confdb      := confdb.c confdb_reader.c
 LIBSRC_logsys      := logsys.c logsys_names.c logsys_output.c logsys_recorder.c
 # The headers that differ in corosync 1.4 come first.
 LIBFLAGS_coroipcc  := -Iinclude/corosync-1.4

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -18,7 +19,7 @@ type longOption struct {
 	code byte
 }
 
-var convert = longOption{Name: "convert", code: convertOption}
+var longOptions = []longOption{{Name: "convert", code: convertOption}, {Name: "serve-confdb", code: confdbOption}}
 
 // getopt splits args as getopt(3) does for spec. Options may be grouped (-ft), and an argument may follow at once (-cFILE).
 // Words that are no options are returned as operands, and "--" ends.
@@ -36,8 +37,8 @@ func getopt(prog, spec string, args []string, w io.Writer) (opts []option, ok bo
 		if arg == "--help" {
 			return append(opts, option{name: helpOption}), true
 		}
-		if arg == "--"+convert.Name {
-			opts = append(opts, option{name: convert.code})
+		if i := slices.IndexFunc(longOptions, func(o longOption) bool { return arg == "--"+o.Name }); i >= 0 {
+			opts = append(opts, option{name: longOptions[i].code})
 			continue
 		}
 		if len(arg) < 2 || arg[0] != '-' {

@@ -6,6 +6,7 @@ import "github.com/corosync-go/corosync/daemon/internal/server"
 const (
 	helpOption = iota
 	convertOption
+	confdbOption
 	operand
 )
 
@@ -23,6 +24,9 @@ Options:
       --convert
                print a configuration of corosync 1 or 2, or with SCTP links,
                converted for this daemon; the operands become its nodelist
+      --serve-confdb
+               serve the configuration to libconfdb in standalone mode, which
+               runs this command itself
       --help   print this help
 
 See corosync(8) and corosync.conf(5).

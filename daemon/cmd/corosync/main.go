@@ -61,6 +61,8 @@ func run(argv []string, stdout, stderr io.Writer) int {
 			operands = append(operands, o.value)
 		case convertOption:
 			args = append(args, "--convert")
+		case confdbOption:
+			args = append(args, "--serve-confdb")
 		case helpOption:
 			fmt.Fprint(stdout, help)
 			return server.ExitOK
@@ -102,10 +104,15 @@ func run(argv []string, stdout, stderr io.Writer) int {
 			&cli.BoolFlag{Name: "f", Usage: "Start application in foreground."},
 			&cli.BoolFlag{Name: "t", Usage: "Test configuration and exit."},
 			&cli.BoolFlag{Name: "convert", Usage: "Print the converted configuration and exit."},
+			&cli.BoolFlag{Name: "serve-confdb", Usage: "Serve the configuration to libconfdb."},
 		},
 		Action: func(c *cli.Context) error {
 			if c.Bool("convert") {
 				code = server.Convert(c.String("c"), operands, stdout, stderr)
+				return nil
+			}
+			if c.Bool("serve-confdb") {
+				code = server.ServeConfdb(c.String("c"), stderr)
 				return nil
 			}
 			code = server.Start(server.Settings{Path: c.String("c"), Lock: c.String("l"), Foreground: c.Bool("f"), Test: c.Bool("t")}, stdout, stderr)
