@@ -397,7 +397,9 @@ func FromEnvironment(args []string) (set Settings, err error) {
 	if err != nil {
 		return set, err
 	}
-	for _, path := range []string{filepath.Join(filepath.Dir(self), "corosync-plugin-host"), "/usr/lib/corosync/corosync-plugin-host"} {
+	// The build directory, the same installation prefix, and the packages' directory.
+	for _, dir := range []string{filepath.Dir(self), filepath.Join(filepath.Dir(self), "../lib/corosync"), "/usr/lib/corosync"} {
+		path := filepath.Join(dir, "corosync-plugin-host")
 		if _, err := os.Stat(path); err == nil {
 			set.Host = path
 			return set, nil
