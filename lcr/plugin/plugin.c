@@ -238,7 +238,7 @@ static void start(const char *name, int version)
 	int i;
 
 	if (lcr_ifact_reference(&handle, name, version, NULL, NULL) != 0) {
-		fprintf(stderr, "corosync-plugin: no plug-in in %s provides service %s, version %d\n", directory, name, version);
+		log_printf(LOGSYS_LEVEL_ERROR, "no plug-in in %s provides service %s, version %d", directory, name, version);
 		exit(2);
 	}
 	link_engine((struct lcr_iface *)(uintptr_t)handle);
@@ -248,7 +248,7 @@ static void start(const char *name, int version)
 		sync += (uint32_t)synchronises(engines[i].e);
 	}
 	if (served->id >= SERVICE_3X) {
-		fprintf(stderr, "corosync-plugin: service %s has id %u; it must be below %d\n", name, served->id, SERVICE_3X);
+		log_printf(LOGSYS_LEVEL_ERROR, "service %s has id %u; it must be below %d", name, served->id, SERVICE_3X);
 		exit(2);
 	}
 	s.number = served->id;

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -213,10 +214,18 @@ func (s *server) greet(ctx context.Context, line *os.File) (service uint32, err 
 		}
 	}()
 	in := bufio.NewReader(oneByOne{line})
+	const logError = 3
+	var logged []string // the errors so far, which explain a failure
 	for {
 		m, err := readFrame(in)
 		if err != nil {
+			if len(logged) > 0 {
+				err = errors.New(strings.Join(logged, "; "))
+			}
 			return 0, fmt.Errorf("the plug-in %s failed to start: %w", s.set.Name, err)
+		}
+		if m.kind == fromLog && m.number <= logError {
+			logged = append(logged, string(m.body))
 		}
 		if m.kind == fromReady && len(m.body) >= 120 {
 			s.round.engines, s.inquorate, s.flow = m.number, ne.Uint32(m.body[4:]) != 0, m.body[120:]
