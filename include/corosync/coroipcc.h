@@ -68,7 +68,8 @@ cs_error_t coroipcc_fd_get(
 	int *fd);
 
 /**
- * Takes the next event. It stays valid until coroipcc_dispatch_put.
+ * Takes the next event. It stays valid until coroipcc_dispatch_put, or until
+ * this thread exits or takes another event from the connection.
  *
  * @param event Receives its address.
  * @param timeout How long to wait, in milliseconds; -1 means no limit.
@@ -87,7 +88,7 @@ cs_error_t coroipcc_dispatch_get(
  * Releases the event from the latest coroipcc_dispatch_get. The connection may
  * have been closed in between.
  *
- * @retval CS_ERR_BAD_HANDLE No event of this handle is outstanding.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, and has no event.
  */
 cs_error_t coroipcc_dispatch_put(
 	hdb_handle_t handle);
@@ -126,8 +127,9 @@ cs_error_t coroipcc_msg_send_reply_receive(
 
 /**
  * Sends a request whose response has an unknown size. The response stays valid
- * until coroipcc_msg_send_reply_receive_in_buf_put. A refusal is reported only
- * in its header, as CS_ERR_TRY_AGAIN.
+ * until coroipcc_msg_send_reply_receive_in_buf_put, or until this thread exits or
+ * repeats this call on the connection. A refusal is reported only in its header,
+ * as CS_ERR_TRY_AGAIN.
  *
  * @param response Receives the address of the response.
  * @retval CS_ERR_INVALID_PARAM The request is shorter than its header, or longer
@@ -145,7 +147,7 @@ cs_error_t coroipcc_msg_send_reply_receive_in_buf_get(
  * Releases the response from the latest
  * coroipcc_msg_send_reply_receive_in_buf_get.
  *
- * @retval CS_ERR_BAD_HANDLE No response of this handle is outstanding.
+ * @retval CS_ERR_BAD_HANDLE The handle is invalid, and has no response.
  */
 cs_error_t coroipcc_msg_send_reply_receive_in_buf_put(
 	hdb_handle_t handle);

@@ -2,7 +2,7 @@
  * libcoroipcc: a coroipc connection to any service, with messages that only the application understands.
  *
  * corosync 1.4 hands out pointers into shared memory. This library lends copies, which stay valid if another thread sends a
- * request or a callback closes the connection.
+ * request or closes the connection.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -20,6 +20,13 @@
 enum { REQUEST_SIZE, RESPONSE_SIZE };
 
 static void put_object(void *object) { shim_put(object); }
+
+static cs_error_t check_handle(hdb_handle_t handle)
+{
+	void *unused;
+
+	return shim_context_get(handle, SHIM_COROIPCC, &unused);
+}
 
 /* --- connections --- */
 
@@ -61,57 +68,67 @@ EXPORT cs_error_t coroipcc_dispatch_flow_control_get(hdb_handle_t handle, unsign
 	return CS_OK;
 }
 
-/* --- messages that the application holds between a get and a put --- */
+/* --- messages that the application holds --- */
+
+/*
+ * Programs rely on the shared memory of 1.4 in two ways: they read a message after its put, and they omit the put after an error.
+ * libSaCkpt does both. So a loan is freed only by a later get of the same thread, or when the thread exits.
+ */
+enum loan_kind { EVENT, RESPONSE };
 
 struct loan {
 	struct loan *next;
 	hdb_handle_t handle;
-	pthread_t thread;
+	enum loan_kind kind;
+	int returned;
 	size_t length;
 	unsigned char message[] __attribute__((aligned(16)));
 };
 
-static struct loan *lent_events, *lent_responses; /* the latest first */
-static pthread_mutex_t loans_lock = PTHREAD_MUTEX_INITIALIZER;
+static __thread struct loan *loans;
+static pthread_key_t thread_end;
+static int has_thread_end;
 
-static void lock_loans(void) { pthread_mutex_lock(&loans_lock); }
-static void unlock_loans(void) { pthread_mutex_unlock(&loans_lock); }
-
-__attribute__((constructor)) static void survive_fork(void) { pthread_atfork(lock_loans, unlock_loans, unlock_loans); }
-
-static void *lend(struct loan **list, hdb_handle_t handle, struct loan *loan)
+static void free_loans(void *unused)
 {
+	(void)unused;
+	for (struct loan *next; loans != NULL; loans = next) {
+		next = loans->next;
+		free(loans);
+	}
+}
+
+__attribute__((constructor)) static void watch_threads(void) { has_thread_end = pthread_key_create(&thread_end, free_loans) == 0; }
+
+static void *lend(hdb_handle_t handle, enum loan_kind kind, struct loan *loan)
+{
+	for (struct loan **at = &loans, *old; (old = *at) != NULL;) {
+		if (old->returned || (old->handle == handle && old->kind == kind)) {
+			*at = old->next;
+			free(old);
+		} else {
+			at = &old->next;
+		}
+	}
 	loan->handle = handle;
-	loan->thread = pthread_self();
-	lock_loans();
-	loan->next = *list;
-	*list = loan;
-	unlock_loans();
+	loan->kind = kind;
+	loan->returned = 0;
+	loan->next = loans;
+	loans = loan;
+	if (has_thread_end)
+		pthread_setspecific(thread_end, loan); /* any value but NULL */
 	return loan->message;
 }
 
-/* take_back frees this thread's latest loan for a handle. If it has none, it returns that of another thread. */
-static cs_error_t take_back(struct loan **list, hdb_handle_t handle)
+static cs_error_t take_back(hdb_handle_t handle, enum loan_kind kind)
 {
-	struct loan **at, **found = NULL, *loan = NULL;
-
-	lock_loans();
-	for (at = list; *at != NULL; at = &(*at)->next) {
-		if ((*at)->handle != handle)
-			continue;
-		found = at;
-		if (pthread_equal((*at)->thread, pthread_self()))
-			break;
+	for (struct loan *loan = loans; loan != NULL; loan = loan->next) {
+		if (loan->handle == handle && loan->kind == kind) {
+			loan->returned = 1;
+			return CS_OK;
+		}
 	}
-	if (found != NULL) {
-		loan = *found;
-		*found = loan->next;
-	}
-	unlock_loans();
-	if (loan == NULL)
-		return CS_ERR_BAD_HANDLE;
-	free(loan);
-	return CS_OK;
+	return check_handle(handle); /* another thread may have the loan */
 }
 
 /* --- events --- */
@@ -152,11 +169,11 @@ EXPORT cs_error_t coroipcc_dispatch_get(hdb_handle_t handle, void **event, int t
 	pthread_cleanup_pop(1);
 	if (copied == NULL)
 		return error;
-	*event = lend(&lent_events, handle, copied);
+	*event = lend(handle, EVENT, copied);
 	return CS_OK;
 }
 
-EXPORT cs_error_t coroipcc_dispatch_put(hdb_handle_t handle) { return take_back(&lent_events, handle); }
+EXPORT cs_error_t coroipcc_dispatch_put(hdb_handle_t handle) { return take_back(handle, EVENT); }
 
 /* --- requests --- */
 
@@ -233,11 +250,11 @@ EXPORT cs_error_t coroipcc_msg_send_reply_receive_in_buf_get(hdb_handle_t handle
 	cs_error_t error = exchange(handle, iov, iov_len, SIZE_MAX, &got);
 
 	if (error == CS_OK)
-		*response = lend(&lent_responses, handle, got);
+		*response = lend(handle, RESPONSE, got);
 	return error;
 }
 
-EXPORT cs_error_t coroipcc_msg_send_reply_receive_in_buf_put(hdb_handle_t handle) { return take_back(&lent_responses, handle); }
+EXPORT cs_error_t coroipcc_msg_send_reply_receive_in_buf_put(hdb_handle_t handle) { return take_back(handle, RESPONSE); }
 
 /* --- "zero-copy" buffers. Sending them as ordinary requests works with every service, also outside the daemon. --- */
 
@@ -247,13 +264,6 @@ struct zcb {
 };
 
 static struct zcb *zcb_of(void *buffer) { return (struct zcb *)((char *)buffer - offsetof(struct zcb, request)); }
-
-static cs_error_t check_handle(hdb_handle_t handle)
-{
-	void *unused;
-
-	return shim_context_get(handle, SHIM_COROIPCC, &unused);
-}
 
 EXPORT cs_error_t coroipcc_zcb_alloc(hdb_handle_t handle, void **buffer, size_t size, size_t header_size)
 {

@@ -91,7 +91,7 @@ libs-core: check-arch $(GLIBC)/symbols
 
 define LIBRULE
 $(BUILDDIR)/lib$(1).so.$(LIBVER_$(1)): $(call LIBSRC,$(1)) $(SHIMDIR)/$(1).map $(wildcard $(SHIMDIR)/*.h) $(HEADERS) $(COREDIR)/core.h $(SHIMDIR)/libs.mk $(GLIBC)/symbols $(foreach d,$(call LIBDEP,$(1)),$(BUILDDIR)/lib$(d).so.$(LIBVER_$(d)))
-	$(CC) $(CFLAGS) $(LIBFLAGS_$(1)) $(SHIMFLAGS) $$(SHIMLINK) $(if $(filter corosync% logsys,$(1)),-Wl$(COMMA)-z$(COMMA)nodelete) \
+	$(CC) $(CFLAGS) $(LIBFLAGS_$(1)) $(SHIMFLAGS) $$(SHIMLINK) $(if $(filter corosync% coroipcc logsys,$(1)),-Wl$(COMMA)-z$(COMMA)nodelete) \
 	  -Wl,-soname,$(call SONAME,$(1)) -Wl,--version-script=$(SHIMDIR)/$(1).map -o $$@ $(call LIBSRC,$(1)) \
 	  -L$(BUILDDIR) $(addprefix -l,$(call LIBDEP,$(1))) -L$(GLIBC) -lpthread -ldl
 	@ln -sf lib$(1).so.$(LIBVER_$(1)) $(BUILDDIR)/$(call SONAME,$(1))
