@@ -93,6 +93,7 @@ static void ipc_refcnt(void *conn) { (void)conn; }
 
 static void ipc_source_set(mar_message_source_t *s, void *conn)
 {
+	memset(s, 0, sizeof *s); /* plug-ins compare sources with memcmp, padding included */
 	s->nodeid = this_node;
 	s->conn = conn;
 }
