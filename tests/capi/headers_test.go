@@ -22,6 +22,9 @@ var headerNames = []string{"cfg.h", "cmap.h", "corodefs.h", "corotypes.h", "cpg.
 // headers1x are those that corosync 1.x had, and 3.x has not.
 var headers1x = []string{"confdb.h", "evs.h", "pload.h"}
 
+// serviceHeaders are the files and directories for the services of 1.x, which tests/thirdparty checks.
+var serviceHeaders = []string{"coroipc_types.h", "coroipcc.h", "cs_config.h", "engine", "lcr", "list.h", "mar_gen.h", "swab.h"}
+
 // debianHeaders is the directory with Debian's corosync/cpg.h; it skips where
 // there is none.
 func debianHeaders(t *testing.T) string {
@@ -87,7 +90,7 @@ func TestHeaderFiles(t *testing.T) {
 	for i, p := range got {
 		got[i] = filepath.Base(p)
 	}
-	want := slices.Sorted(slices.Values(append(slices.Clone(headerNames), headers1x...)))
+	want := slices.Sorted(slices.Values(slices.Concat(headerNames, headers1x, serviceHeaders)))
 	if !slices.Equal(got, want) {
 		t.Errorf("include/corosync has %v, wanted %v", got, want)
 	}
