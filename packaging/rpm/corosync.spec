@@ -81,6 +81,51 @@ Provides: corosync-devel%{?_isa} = %{version}-%{release}
 Headers, manual pages and linker symlinks for building applications with the
 client libraries.
 
+%package -n libcoroipcc
+Summary:  Cluster engine: corosync 1.x IPC client library
+Epoch:    0
+Requires: corosynclib%{?_isa} = %{version}-%{release}
+
+%description -n libcoroipcc
+libcoroipcc connects applications to services written for corosync 1.x, such as
+those that corosync-plugin runs.
+
+%package -n libcoroipcc-devel
+Summary:  Cluster engine: libcoroipcc development files
+Epoch:    0
+Requires: libcoroipcc%{?_isa} = %{version}-%{release}
+Requires: corosynclib-devel%{?_isa} = %{version}-%{release}
+
+%description -n libcoroipcc-devel
+Headers, manual pages and the linker symlink for building the clients of a
+corosync 1.x service.
+
+%package -n liblogsys
+Summary: Cluster engine: corosync 1.x logging library
+Epoch:   0
+
+%description -n liblogsys
+liblogsys writes the messages of applications written for corosync 1.x to files,
+standard error and syslog, and keeps a flight recorder.
+
+%package -n liblogsys-devel
+Summary:  Cluster engine: liblogsys development files
+Epoch:    0
+Requires: liblogsys%{?_isa} = %{version}-%{release}
+
+%description -n liblogsys-devel
+The header, manual pages and linker symlink for building applications with
+liblogsys.
+
+%package plugin-devel
+Summary:  Cluster engine: development files for corosync 1.x plug-ins
+Epoch:    0
+Requires: libcoroipcc-devel%{?_isa} = %{version}-%{release}
+Requires: liblogsys-devel%{?_isa} = %{version}-%{release}
+
+%description plugin-devel
+Headers for building a service engine that corosync-plugin runs.
+
 # Successors of the packages of 3.1.7+go1. Obsoletes would erase corosync-go, whose script then stops and disables
 # the service.
 %package go
@@ -186,6 +231,10 @@ fi
 
 %post -n corosynclib -p /sbin/ldconfig
 %postun -n corosynclib -p /sbin/ldconfig
+%post -n libcoroipcc -p /sbin/ldconfig
+%postun -n libcoroipcc -p /sbin/ldconfig
+%post -n liblogsys -p /sbin/ldconfig
+%postun -n liblogsys -p /sbin/ldconfig
 
 %files
 %license /usr/share/licenses/corosync/LICENSE
@@ -247,9 +296,58 @@ fi
 %license /usr/share/licenses/corosync/LICENSE
 /usr/lib64/*.so.*
 /usr/lib64/libcorosync-go*.so
+%exclude /usr/lib64/libcoroipcc.so.*
+%exclude /usr/lib64/liblogsys.so.*
+
+%files -n libcoroipcc
+%license /usr/share/licenses/corosync/LICENSE
+/usr/lib64/libcoroipcc.so.*
+
+%files -n libcoroipcc-devel
+/usr/include/corosync-1.4
+/usr/include/corosync/coroipc_types.h
+/usr/include/corosync/coroipcc.h
+/usr/include/corosync/cs_config.h
+/usr/include/corosync/list.h
+/usr/include/corosync/mar_gen.h
+/usr/include/corosync/swab.h
+/usr/lib64/libcoroipcc.so
+/usr/lib64/pkgconfig/libcoroipcc.pc
+/usr/share/man/man3/coroipcc_*
+
+%files -n liblogsys
+%license /usr/share/licenses/corosync/LICENSE
+/usr/lib64/liblogsys.so.*
+
+%files -n liblogsys-devel
+%dir /usr/include/corosync
+%dir /usr/include/corosync/engine
+/usr/include/corosync/engine/logsys.h
+/usr/lib64/liblogsys.so
+/usr/lib64/pkgconfig/liblogsys.pc
+/usr/share/man/man3/logsys_*
+
+%files plugin-devel
+/usr/include/corosync/engine
+%exclude /usr/include/corosync/engine/logsys.h
+/usr/include/corosync/lcr
+/usr/lib64/pkgconfig/corosync-plugin.pc
 
 %files -n corosynclib-devel
 /usr/include/corosync
+%exclude /usr/include/corosync/coroipc_types.h
+%exclude /usr/include/corosync/coroipcc.h
+%exclude /usr/include/corosync/cs_config.h
+%exclude /usr/include/corosync/list.h
+%exclude /usr/include/corosync/mar_gen.h
+%exclude /usr/include/corosync/swab.h
+%exclude /usr/include/corosync/engine
+%exclude /usr/include/corosync/lcr
+%exclude /usr/lib64/pkgconfig/corosync-plugin.pc
+%exclude /usr/lib64/pkgconfig/libcoroipcc.pc
+%exclude /usr/lib64/pkgconfig/liblogsys.pc
+%exclude /usr/share/man/man3/coroipcc_*
+%exclude /usr/share/man/man3/logsys_*
 /usr/include/openais
 /usr/lib64/libSaAmf.so
 /usr/lib64/libSaCkpt.so
