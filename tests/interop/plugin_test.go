@@ -147,13 +147,8 @@ func TestPlugins(t *testing.T) {
 	netns.Need(t, "pkill")
 	prefix := openais(t)
 	dir := withRunner(t)
-	sources, err := filepath.Glob("../../lcr/plugin/*.c")
-	if err != nil {
+	if err := os.Symlink(filepath.Join(netns.BuildLibraries(t), "corosync-plugin-host"), filepath.Join(dir, "corosync-plugin-host")); err != nil {
 		t.Fatal(err)
-	}
-	args := append([]string{"-std=gnu11", "-O1", "-g", "-rdynamic", "-o", filepath.Join(dir, "corosync-plugin-host")}, sources...)
-	if out, err := exec.Command("gcc", append(args, "-ldl")...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
 	}
 	cfgtool := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	c := netns.New(t, netns.Options{Nodes: 3, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}})
