@@ -88,7 +88,10 @@ func (e *Engine) Exit() {}
 
 // Lib returns the functions for clients.
 func (e *Engine) Lib() []service.LibFunc {
-	return []service.LibFunc{ipcmsg.ViewReqAsk: {Call: e.libAsk}, ipcmsg.ViewReqIncidents: {Call: e.libIncidents}}
+	return []service.LibFunc{
+		ipcmsg.ViewReqAsk: {Call: e.libAsk}, ipcmsg.ViewReqIncidents: {Call: e.libIncidents},
+		ipcmsg.ViewReqAbsences: {Call: e.libAbsences}, ipcmsg.ViewReqFenceResult: {Call: e.libFenceResult},
+	}
 }
 
 // LibInit accepts a client.

@@ -52,7 +52,7 @@ func (r *record) revise(self uint32, name namer) {
 	switch {
 	case len(r.Left) > 0:
 		verdicts = d.describeDepartures(name)
-	case r.Cause == ipcmsg.CauseJoin:
+	case r.Cause == ipcmsg.CauseJoin, r.Kind == ipcmsg.IncidentFencing:
 		return
 	default:
 		v := d.whyInterrupted()
