@@ -6,9 +6,10 @@ import (
 	"slices"
 )
 
-// Renew sends a heartbeat, if this member is in a primary.
+// Renew sends a heartbeat, if this member is in a primary. After [Machine.Postpone] it sends one too, but that
+// may only extend a lease that has not ended: until then, no other member has taken over what its clients own.
 func (m *Machine) Renew() {
-	if m.active {
+	if m.active || m.postponed && m.protocol == 2 {
 		m.sendHeartbeat(kindHeartbeat)
 	}
 }
@@ -42,14 +43,14 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 		return
 	}
 	m.options.Leases.Heard(from, beat.Duration)
-	if from == m.self && current && beat.Duration > 0 {
+	if from == m.self && (current || m.postponed) && beat.Duration > 0 {
 		m.beat, m.beatPlace = beat, place
 	}
 }
 
 // renewed reports this member's heartbeat once it is safe.
 func (m *Machine) renewed() {
-	if beat := m.beat; m.active && beat.Duration > 0 && m.beatPlace <= m.safe {
+	if beat := m.beat; (m.active || m.postponed) && beat.Duration > 0 && m.beatPlace <= m.safe {
 		m.beat = Heartbeat{}
 		m.options.Leases.Renewed(beat)
 	}

@@ -153,6 +153,9 @@ func (m *Machine) Stamp() Stamp {
 // Serving says that the state is there, and that changes are applied at once.
 func (m *Machine) Serving() bool { return m.phase == Running && !m.frozen }
 
+// Backlog returns the number and the size of the events that have been delivered but not applied.
+func (m *Machine) Backlog() (events, bytes int) { return len(m.held), m.bytes }
+
 // Err is an error of the state's Save or Load. The member must end then.
 func (m *Machine) Err() error { return m.failure }
 
@@ -205,7 +208,10 @@ func (m *Machine) Formed(ring uint64) {
 	if ring == m.ring {
 		return
 	}
-	m.previous, m.judged, m.force = m.ring, false, false
+	if !m.postponed {
+		m.previous = m.ring
+	}
+	m.judged, m.postponed, m.force = false, false, false
 	m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
 	if m.plan != nil { // a session belongs to one ring
 		m.regroup()
@@ -218,7 +224,7 @@ func (m *Machine) Freeze() { m.frozen = true }
 
 // Thaw says that this ring has quorum.
 func (m *Machine) Thaw() {
-	m.frozen, m.judged = false, true
+	m.frozen, m.judged, m.postponed = false, true, false
 	m.claim()
 	m.sendReport()
 	m.accept()
@@ -407,6 +413,9 @@ func (m *Machine) decide(place uint64) {
 // proceed applies what can be applied, and sends what can be sent. It waits until all nodes know that this history goes on. Otherwise one
 // that is cut off could take an older one for the later.
 func (m *Machine) proceed() {
+	if m.postponed {
+		m.renewed()
+	}
 	if m.frozen || m.failure != nil || !m.decided() || !m.quorate || m.since > m.safe {
 		return
 	}

@@ -27,6 +27,7 @@ type standing struct {
 	ringNodes, configured []uint32
 	previous              uint64 // see report
 	judged                bool   // it is known whether this ring has quorum
+	postponed             bool   // it has, but the host waits for fencing
 	first, established    uint64 // see report
 	floor                 uint64
 	recovered, force      bool
@@ -78,10 +79,15 @@ func (m *Machine) Nodes(ring, configured []uint32) {
 func (m *Machine) Deny() {
 	m.frozen = true
 	if !m.judged {
-		m.judged, m.previous = true, 0
+		m.judged, m.postponed, m.previous = true, false, 0
 		m.sendReport()
 	}
 }
+
+// Postpone says that this ring has quorum, but that Thaw must wait until the absent nodes are fenced. No primary forms in the
+// ring meanwhile, nor in another one, whose members would have to fence this node first. So if the ring ends before Thaw, the
+// next one takes its place as the successor of the one before.
+func (m *Machine) Postpone() { m.frozen, m.postponed = true, !m.judged }
 
 // Protocol is 1 while a member speaks nothing else, and otherwise 2. In a method of the state it is the same on all members.
 func (m *Machine) Protocol() int {
