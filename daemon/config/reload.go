@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Candidate is a configuration file that was read for a reload, with every
@@ -85,6 +86,7 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 	_ = m.SetUint8(totemFlag, 1)
 	_ = m.SetUint8(flag, 1)
 	m.DeleteMissing(c.m, reloadPrefixes...)
+	m.DeleteMissing(c.m, ipcmsg.FenceKey) // services wait for fencing while it exists
 	reloadDurable(m, c.m, log)
 	_ = p.keys.CopyTo(m) // plan has checked the capacity
 	_ = m.SetInt32(keyReloadStatus, statusOK)

@@ -6,10 +6,11 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ephemeralServices hold only state that belongs to connected clients.
-var ephemeralServices = []string{"openais_amf", "openais_clm", "openais_lck", "openais_tmr"}
+var ephemeralServices = []string{"openais_amf", "openais_clm", "openais_lck", "openais_tmr", ipcmsg.FenceService}
 
 // setDurable validates the durable option of a service section, and stores it as service.NAME.durable.
 func (l *loader) setDurable(name, durable *item) {

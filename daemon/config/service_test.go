@@ -63,3 +63,13 @@ func TestDurableReload(t *testing.T) {
 		}
 	}
 }
+
+func TestReloadTurnsFencingOnAndOff(t *testing.T) {
+	base := withNodes(2, "")
+	r := running(t, base)
+	for _, section := range []string{serviceSection("name: corosync_fence"), ""} {
+		if err := r.reload(base + section); err != nil || r.m.Has("service.corosync_fence.program") != (section != "") {
+			t.Errorf("%q: the key does not follow the file (%v)", section, err)
+		}
+	}
+}

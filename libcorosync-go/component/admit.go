@@ -17,6 +17,9 @@ func (s *Server) admit(ctx context.Context, conn *net.UnixConn) error {
 	if err != nil {
 		return err
 	}
+	if s.RootOnly && cred.Uid != 0 {
+		return ErrAccess
+	}
 	if cred.Uid == 0 || cred.Gid == 0 || int(cred.Uid) == os.Geteuid() {
 		return nil
 	}

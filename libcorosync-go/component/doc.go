@@ -37,6 +37,7 @@
 //     A change without an answer may be made or not: clients get [ErrLost]. On a C daemon the answer comes as soon as this node has
 //     made the change, and a node that is cut off in that moment may lose it.
 //   - The state lives as long as one of the members. With "durable: yes" in the service's section it is on disk too.
+//   - If fencing is configured, a partition makes no change until the absent nodes are fenced; see docs/fencing.md.
 //   - A method that takes 15 s counts as hung, and the daemon restarts the process.
 //
 // docs/replication.md has the guarantees in full, and their limits.

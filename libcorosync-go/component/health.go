@@ -57,10 +57,10 @@ func (s *Server) reportHealth() {
 	if s.storage.Log == nil || s.storage.Busy() < diskTimeout {
 		s.notices.Watchdog(watchdogTimeout)
 	}
-	problem := ""
+	problem, advice := s.gate.reason, "See corosync-fence status"
 	var waiting waitingError
 	if errors.As(s.refusal(), &waiting) {
-		problem = "waiting " + string(waiting)
+		problem, advice = "waiting "+string(waiting), "If that state is permanently lost, run: corosync-cfgtool --force-primary "+s.Name
 	}
 	lasting := problem == "" || problem == s.suspected
 	if s.suspected = problem; !lasting || problem == s.problem {
@@ -69,7 +69,7 @@ func (s *Server) reportHealth() {
 	s.problem = problem
 	s.notices.Status(problem)
 	if problem != "" {
-		s.notices.Warningf("%s. If that state is permanently lost, run: corosync-cfgtool --force-primary %s", problem, s.Name)
+		s.notices.Warningf("%s. %s", problem, advice)
 	} else if s.Current() {
 		s.notices.Noticef("no longer waiting; serving requests")
 	}
@@ -92,7 +92,7 @@ func (s *Server) handOver(life context.Context) {
 			if departure != replica.Undecided {
 				decided = time.Now()
 			}
-			alone := departure == replica.LastCopy || s.refuses()
+			alone := departure == replica.LastCopy || s.blocked() != nil
 			starting := time.Since(begin) < startTimeout && len(s.machine.Expected()) > 0 && (s.free || s.quorate)
 			if departure == replica.Dispensable || alone && !starting {
 				done = true

@@ -74,7 +74,9 @@ func (l *lease) Heard(from replica.Member, duration time.Duration) {
 }
 
 func (l *lease) Renewed(beat replica.Heartbeat) {
-	l.check()
+	if l.check(); l.end == 0 && l.server.gate.awaited != 0 {
+		return // a wait for fencing keeps a lease, but begins none: the state may be stale
+	}
 	end := beat.Sent + beat.Duration
 	if remaining := end - bootTime(); remaining > 0 && end > l.end && beat.Sent >= l.revokedAt && !l.server.retiring {
 		l.end, l.limited = end, true

@@ -72,8 +72,8 @@ func (c *Local) Client() Client { return Client{Node: c.server.self.Node, Number
 
 // Change has all nodes make a change, and returns its number.
 func (c *Local) Change(change []byte) (number uint64, err error) {
-	if c.server.refuses() {
-		return 0, c.server.refusal()
+	if err := c.server.rejection(); err != nil {
+		return 0, err
 	}
 	return c.Send(change), nil
 }

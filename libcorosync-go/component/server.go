@@ -75,6 +75,8 @@ type Server struct {
 	// node must then be stopped within [LeaseGrace]. Both are called as the methods of the service are.
 	Leases           bool
 	Renewed, Revoked func()
+	// RootOnly refuses all clients but root.
+	RootOnly bool
 
 	// Several members in one process are told apart by process, and share a listener. For tests.
 	process  uint32
@@ -108,6 +110,7 @@ type Server struct {
 	diverged           string // file with the last history that was set aside
 	storage            *storage
 	lease              lease
+	gate               fenceGate
 	notices            *notify.Queue
 
 	window window
@@ -156,6 +159,9 @@ func (s *Server) run(ctx context.Context) error {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}
 	defer config.keys.Close()
+	if err := s.checkFencing(ctx, config); err != nil {
+		return fmt.Errorf("component %s: %w", s.Name, err)
+	}
 	group, votes, err := s.connect(ctx)
 	if err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
@@ -345,11 +351,15 @@ func (s *Server) judge() {
 	if s.ring != 0 && s.denied == s.ring && !s.free {
 		s.machine.Deny()
 	}
-	if s.ring != 0 && (s.free || s.quorate && s.voted == s.ring) {
+	switch quorate := s.ring != 0 && (s.free || s.quorate && s.voted == s.ring); {
+	case !quorate:
+		s.leaveGate()
+		s.machine.Freeze()
+	case s.passGate():
 		s.machine.Alone(len(s.nodes) == 1)
 		s.machine.Thaw()
-	} else {
-		s.machine.Freeze()
+	default:
+		s.machine.Postpone()
 	}
 	s.settle()
 	s.notice()
@@ -365,6 +375,15 @@ func (s *Server) notice() {
 
 // refuses says that there is no quorum or that the service waits for a node. It is false while a ring forms.
 func (s *Server) refuses() bool { return !s.free && !s.quorate || s.machine.Phase() == replica.Waiting }
+
+// blocked returns why the service will make no progress for some time, or nil. Unlike a refusal, a wait for fencing keeps
+// the requests and the lease.
+func (s *Server) blocked() error {
+	if err := s.refusal(); err != nil || s.gate.reason == "" {
+		return err
+	}
+	return errors.New(s.gate.reason)
+}
 
 // settle is called after each input of the machine. Clients may come once there is the state, and
 // word of the quorum: without that the first changes would be refused.
@@ -388,9 +407,9 @@ func (s *Server) settle() {
 	default:
 		switch {
 		case s.failure != nil, !s.free && s.voted == 0:
-		case s.refuses() && s.Beside(): // neither the state nor the clients can be transferred
-			s.failure = fmt.Errorf("cannot replace the running process: %w", s.refusal())
-		case s.machine.Phase() == replica.Running, s.refuses() && s.ring != 0 && s.machine.Phase() != replica.Outside:
+		case s.blocked() != nil && s.Beside(): // neither the state nor the clients can be transferred
+			s.failure = fmt.Errorf("cannot replace the running process: %w", s.blocked())
+		case s.machine.Phase() == replica.Running, s.blocked() != nil && s.ring != 0 && s.machine.Phase() != replica.Outside:
 			close(s.ready)
 		}
 	}
@@ -453,6 +472,7 @@ func (s *Server) endSessions() {
 	if s.stopped, s.retiring = true, true; s.Leases {
 		s.lease.revoke()
 	}
+	s.leaveGate()
 	s.progress.Broadcast()
 	host{s}.Lost()
 }
@@ -472,6 +492,8 @@ func (s *Server) status() string {
 	state := s.machine.Phase().String()
 	if !s.free && !s.quorate {
 		state = "no quorum"
+	} else if s.gate.reason != "" {
+		state = "fencing"
 	}
 	nodes := make(map[uint32]bool) // one has two members while its service is replaced
 	for _, m := range s.machine.Members() {

@@ -124,9 +124,9 @@ func (c *session) requests(in *bufio.Reader) error {
 				return err
 			}
 			s.mu.Lock()
-			if s.refuses() {
+			if err := s.rejection(); err != nil {
 				c.finish(number)
-				c.write(frame(kindRefused, number, refusal(s.refusal())))
+				c.write(frame(kindRefused, number, refusal(err)))
 			} else {
 				c.changed = true
 				s.machine.Propose(c.number, number, body)

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 const (
@@ -33,7 +34,7 @@ func dialSettings(ctx context.Context) (*settings, error) {
 		return nil, err
 	}
 	c := &settings{keys, make(chan struct{}, 1)}
-	for _, prefix := range []string{keyNodes, keyTotem} {
+	for _, prefix := range []string{keyNodes, keyTotem, ipcmsg.FenceKey} {
 		_, err := keys.Track(ctx, prefix, cmap.Added|cmap.Modified|cmap.Deleted|cmap.Prefix, func(cmap.Notification) {
 			select {
 			case c.changed <- struct{}{}:
@@ -76,6 +77,15 @@ func (c *settings) text(ctx context.Context, key string) (string, error) {
 	return value, err
 }
 
+// has reports whether a key with a text exists.
+func (c *settings) has(ctx context.Context, key string) (bool, error) {
+	_, err := cmap.Get[string](ctx, c.keys, key)
+	if errors.Is(err, cserr.NotExist) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // stateDir returns the directory of a service on a node.
 func (c *settings) stateDir(ctx context.Context, base, name string, node uint32) (string, error) {
 	configured, err := c.text(ctx, "system.state_dir")
@@ -115,6 +125,7 @@ func (c *settings) recoveryTime(ctx context.Context) time.Duration {
 // configure applies the settings that a reload can change.
 func (s *Server) configure(ctx context.Context, c *settings) {
 	nodes, recovery := c.nodes(ctx), c.recoveryTime(ctx)
+	fencing, err := s.needsFencing(ctx, c)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(c.changed) > 0 && s.lease.duration != 0 {
@@ -122,6 +133,12 @@ func (s *Server) configure(ctx context.Context, c *settings) {
 	}
 	s.configured, s.lease.duration = nodes, recovery+leaseMargin
 	s.tellNodes()
+	if err == nil {
+		s.gate.enabled = fencing
+	}
+	if s.gate.awaited != 0 {
+		s.judge()
+	}
 }
 
 // tellNodes gives the ring and the nodelist to the machine.
