@@ -314,6 +314,9 @@ func runner() string {
 
 const runnerName = "corosync-plugin"
 
+// fencerName is the executable of the fencing service. It is installed beside the daemon too.
+const fencerName = "corosync-fence"
+
 // Pass gives a client of 1.x to the service that it has asked for. It reports whether there is one. hello
 // describes the client.
 func (s *Supervisor) Pass(service int, hello []byte, fd int) bool {

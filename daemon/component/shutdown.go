@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 const (
@@ -45,10 +47,10 @@ func (p *process) extend(by time.Duration) {
 }
 
 // Drain is the first step of an orderly shutdown. It stops the services that hand over their state on SIGTERM, and
-// calls done when they have exited. They need the ring and the quorum for that, so the quorum provider keeps running.
-// Without such a service, done is called before Drain returns.
+// calls done when they have exited. They need the ring and the quorum for that, so the quorum provider and
+// the fencing service keep running. Without such a service, done is called before Drain returns.
 //
-// From now on commands are refused, and only the quorum provider is restarted.
+// From now on commands are refused, and only those two are restarted.
 func (s *Supervisor) Drain(done func()) {
 	s.draining = true
 	if !slices.ContainsFunc(s.list, s.handsOver) {
@@ -67,13 +69,18 @@ func (s *Supervisor) Drain(done func()) {
 	}
 }
 
+// supportsOthers reports whether other services need c to hand over their state.
+func (s *Supervisor) supportsOthers(c *component) bool {
+	return c.Name == s.cfg.Provider || c.Name == ipcmsg.FenceService
+}
+
 // handsOver reports whether a shutdown waits for c.
 func (s *Supervisor) handsOver(c *component) bool {
 	processes := []*process{c.current, c.next}
 	if c.replacing != nil {
 		processes = append(processes, c.replacing.old)
 	}
-	return c.Name != s.cfg.Provider && slices.ContainsFunc(processes, func(p *process) bool { return p != nil && p.HandsOver })
+	return !s.supportsOthers(c) && slices.ContainsFunc(processes, func(p *process) bool { return p != nil && p.HandsOver })
 }
 
 // drain stops c if a shutdown is in progress and has to wait for it.
@@ -102,5 +109,5 @@ func (s *Supervisor) finishDrain() {
 
 // mayRestart reports whether a crashed service is started again.
 func (s *Supervisor) mayRestart(c *component) bool {
-	return !c.leaving && !s.over && (!s.draining || c.Name == s.cfg.Provider)
+	return !c.leaving && !s.over && (!s.draining || s.supportsOthers(c))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Keys of the map. Only root may write them.
@@ -221,6 +222,8 @@ func find(directory, name, program string) (string, error) {
 			_, short, _ := strings.Cut(name, "_")
 			if slices.Contains(native, name) {
 				program = runner()
+			} else if name == ipcmsg.FenceService {
+				program = filepath.Join(filepath.Dir(runner()), fencerName)
 			} else if file := filepath.Join(pluginDirectory, "service_"+short+plugins); exists(file) {
 				program = file
 			}

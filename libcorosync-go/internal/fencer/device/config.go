@@ -1,0 +1,101 @@
+package device
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// ConfigFile is read for each attempt, so a change needs no reload.
+const ConfigFile = "/etc/corosync/fence.conf"
+
+// Config is the content of the file; see corosync-fence(8).
+type Config struct {
+	Action, Prefer, Pacemaker string
+
+	Delay, StartupDelay, RetryInterval, PacemakerTimeout time.Duration
+
+	Devices []Device
+}
+
+// Device is one way to fence one node.
+type Device struct {
+	Node, Agent string
+	Timeout     time.Duration
+	Retries     int
+
+	line    int
+	options []option
+}
+
+type option struct{ name, value string }
+
+// String tells the devices of a node apart.
+func (d Device) String() string { return fmt.Sprintf("%s (line %d)", filepath.Base(d.Agent), d.line) }
+
+func defaults() Config {
+	return Config{
+		Action: "reboot", Pacemaker: "auto",
+		Delay: 10 * time.Second, StartupDelay: time.Minute, RetryInterval: 30 * time.Second, PacemakerTimeout: 2 * time.Minute,
+	}
+}
+
+// Load reads a file. It returns the defaults if there is none, and also with an error.
+func Load(path string) (Config, error) {
+	text, err := readPrivate(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return defaults(), nil
+	}
+	if err != nil {
+		return defaults(), err
+	}
+	c, err := parse(string(text))
+	if err != nil {
+		return defaults(), fmt.Errorf("%s: %w", path, err)
+	}
+	return c, nil
+}
+
+// readPrivate refuses a file that another user can read or write. The service runs as root.
+func readPrivate(path string) ([]byte, error) {
+	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if owner := info.Sys().(*syscall.Stat_t).Uid; !info.Mode().IsRegular() || int(owner) != os.Geteuid() || info.Mode()&0o077 != 0 {
+		return nil, fmt.Errorf("%s must be a regular file of root with mode 0600, but has owner %d and mode %v", path, owner, info.Mode())
+	}
+	return io.ReadAll(f)
+}
+
+// Names reports whether a word is the name or the ID of a node.
+func Names(word string, n ipcmsg.NamedNode) bool {
+	return word != "" && word == n.Name || word == strconv.FormatUint(uint64(n.ID), 10)
+}
+
+// DevicesOf returns the devices of a node in the order of the file. It is an error if there are none.
+func (c Config) DevicesOf(n ipcmsg.NamedNode) (devices []Device, err error) {
+	for _, d := range c.Devices {
+		if Names(d.Node, n) {
+			devices = append(devices, d)
+		}
+	}
+	if len(devices) == 0 {
+		err = fmt.Errorf("%s has no device for %s", ConfigFile, fencing.Name(n))
+	}
+	return devices, err
+}

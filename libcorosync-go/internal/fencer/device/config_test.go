@@ -1,0 +1,96 @@
+package device
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+var target = ipcmsg.NamedNode{ID: 2, Name: "b"}
+
+func TestParse(t *testing.T) {
+	c, err := parse(`# comment
+		action: off
+		delay: 1.5s
+		device {
+			node: b
+			agent: fence_one
+			options {
+				password: a:b # {
+			}
+			retries: 0
+		}
+		device {
+			node: a
+			agent: fence_one
+		}
+		device {
+			node: 2
+			agent: /opt/two
+			timeout: 5s
+		}`)
+	if err != nil || c.Action != "off" || c.Delay != 1500*time.Millisecond || c.StartupDelay != time.Minute {
+		t.Fatalf("%+v, %v", c, err)
+	}
+	want := []Device{
+		{Node: "b", Agent: "fence_one", Timeout: time.Minute, line: 4, options: []option{{"password", "a:b # {"}}},
+		{Node: "2", Agent: "/opt/two", Timeout: 5 * time.Second, Retries: 1, line: 16},
+	}
+	if got, err := c.DevicesOf(target); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%#v, %v", got, err)
+	}
+	if _, err := c.DevicesOf(ipcmsg.NamedNode{ID: 3}); err == nil || !strings.Contains(err.Error(), "no device for node 3") {
+		t.Errorf("without a device: %v", err)
+	}
+}
+
+func TestParseErrorsQuoteNothing(t *testing.T) {
+	const options = "device {\nnode: a\nagent: x\noptions {\n"
+	for text, want := range map[string]string{
+		"SECRET":                        "line 1: expected",
+		"SECRET: SECRET":                "line 1: unknown key",
+		"SECRET {":                      "line 1: unknown section",
+		"}":                             "no section is open",
+		"\naction: SECRET":              "line 2: action must be one of",
+		"delay: 10":                     "with a unit",
+		"retry_interval: 0s":            "at least 1s",
+		"prefer: a\nprefer: SECRET":     "line 2: the key is repeated",
+		"device {\npassword: SECRET":    "belong in an options section",
+		"device {\nagent: x -p SECRET":  "without arguments",
+		"device {\nagent: ../SECRET":    "absolute path",
+		"device {\nretries: -1":         "retries must be",
+		"device {\nnode: a\n}":          "needs the keys node and agent",
+		options + "}":                   "line 1: the device section is not closed",
+		options + "password=SECRET:x":   "line 5: the name of an option",
+		options + "action: on":          "the service chooses the action",
+		options + "debug-file: /SECRET": "would log its credentials",
+		options + "options {":           "unknown section",
+	} {
+		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "SECRET") {
+			t.Errorf("%q: %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestLoadNeedsPrivateFile(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "fence.conf")
+	if c, err := Load(path); err != nil || !reflect.DeepEqual(c, defaults()) {
+		t.Errorf("without a file: %+v, %v", c, err)
+	}
+	if err := os.WriteFile(path, []byte("prefer: a"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for mode, valid := range map[os.FileMode]bool{0o600: true, 0o400: true, 0o640: false, 0o602: false} {
+		if err := os.Chmod(path, mode); err != nil {
+			t.Fatal(err)
+		}
+		if c, err := Load(path); valid != (err == nil) || valid != (c.Prefer == "a") {
+			t.Errorf("mode %v: %+v, %v", mode, c, err)
+		}
+	}
+}
