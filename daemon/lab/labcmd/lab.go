@@ -161,7 +161,13 @@ func (l *lab) up(r request, say printf) error {
 	if opt.Nodes == 2 {
 		opt.Quorum = []cluster.KV{{Key: "two_node", Value: "1"}} // as everybody has it: one node alone would have no quorum
 	}
+	if r.Up.Fencing {
+		opt.Tail, with = fencingSection, with+", with fencing"
+	}
 	c, err := cluster.New(opt)
+	if err == nil && r.Up.Fencing {
+		err = l.setUpFencing(c)
+	}
 	if err != nil {
 		return err
 	}
@@ -366,6 +372,14 @@ func (l *lab) kill(r request, say printf) error {
 		return err
 	}
 	before, began := l.scene(), time.Now()
+	if err := l.powerOff(nodes); err != nil {
+		return err
+	}
+	say("%s powered off", who(nodes))
+	return l.settle(before, began, say)
+}
+
+func (l *lab) powerOff(nodes []*node) error {
 	for _, n := range nodes {
 		l.set(n, off)
 		if err := n.PowerOff(nil); err != nil {
@@ -373,11 +387,7 @@ func (l *lab) kill(r request, say printf) error {
 		}
 		n.cables = slices.Repeat([]bool{true}, l.plan.Links)
 	}
-	if err := l.apply(); err != nil { // a machine without power does not answer to pings
-		return err
-	}
-	say("%s powered off", who(nodes))
-	return l.settle(before, began, say)
+	return l.apply() // a machine without power does not answer to pings
 }
 
 func (l *lab) stop(r request, say printf) error {

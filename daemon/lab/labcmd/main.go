@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,7 @@ Cluster commands:
       --token MS          token timeout (default 1000)
       --mix LIST          implementations to alternate between, such as go,c (default go)
       --pacemaker         also run Pacemaker
+      --fencing           run the fencing service, with an agent that powers off nodes
   status                  show each node's view of the cluster, and the active faults
   shell NODE              open a shell on a node, with the corosync tools in PATH
   run NODE COMMAND...     run a command on a node
@@ -77,6 +79,7 @@ type plan struct {
 	TokenMS   int      `json:"token_ms"`
 	Mix       []string `json:"mix"`
 	Pacemaker bool     `json:"pacemaker"`
+	Fencing   bool     `json:"fencing,omitempty"`
 }
 
 // Bounds of a cluster on one machine.
@@ -92,6 +95,12 @@ var commands = []string{"up", "status", "shell", "run", "logs", "kill", "stop", 
 // Main runs the command and exits the process.
 func Main() {
 	switch {
+	case filepath.Base(os.Args[0]) == filepath.Base(cluster.AgentPath):
+		if err := cluster.FenceAgent(os.Stdin, os.Stdout); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		os.Exit(0)
 	case len(os.Args) > 2 && os.Args[1] == keeperCommand:
 		os.Exit(keep(os.Args[2]))
 	case cluster.Staged(): // process 1 of a node
@@ -155,6 +164,7 @@ func parse(args []string) (name string, r request, err error) {
 		f.IntVar(&r.Up.TokenMS, "token", 1000, "")
 		f.StringVar(&mix, "mix", mix, "")
 		f.BoolVar(&r.Up.Pacemaker, "pacemaker", false, "")
+		f.BoolVar(&r.Up.Fencing, "fencing", false, "")
 	case "cut":
 		f.IntVar(&r.Link, "link", -1, "")
 		f.BoolVar(&r.OneWay, "one-way", false, "")
@@ -293,6 +303,8 @@ func (p *plan) check() error {
 		return fmt.Errorf("up: %s supports one link; use --transport knet for more", p.Transport)
 	case p.TokenMS < 100 || p.TokenMS > 60000:
 		return errors.New("up: --token must be 100 to 60000 (ms)")
+	case p.Fencing && slices.Contains(p.Mix, "c"):
+		return errors.New("up: --fencing needs corosync-go on all nodes")
 	}
 	for _, m := range p.Mix {
 		if m != "go" && m != "c" {
