@@ -14,7 +14,10 @@ import (
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-func TestMain(m *testing.M) { netns.Main(m) }
+func TestMain(m *testing.M) {
+	runHelper()
+	netns.Main(m)
+}
 
 const (
 	daemonPackage  = "daemon/cmd/corosync"
