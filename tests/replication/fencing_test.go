@@ -86,9 +86,6 @@ func TestFencingFailure(t *testing.T) {
 		}
 		f.awaitComponents(pair[0], "cannot fence "+pair[1].Name, fmt.Sprint("openais_lck: waiting for the fencing of node ", pair[1].ID))
 		f.awaitIncidents(pair[0], ipcmsg.CauseFenceFailed, 1)
-		if r := f.next(); r.Options["password"] != password {
-			t.Errorf("the agent has received %q", r.Options)
-		}
 	}
 	// A second ring without the other node must cost neither the lease nor the right to continue.
 	cmapctl := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cmapctl")
@@ -133,12 +130,18 @@ func TestFencingFailure(t *testing.T) {
 	}
 
 	// The confirmation does not apply to the next failure. This time the node rejoins while its agent is still running.
-	f.configure("prefer: "+holder.Name, labDevice)
+	for len(f.requests) > 0 { // of the agents that hung, if they came so far before they were killed
+		<-f.requests
+	}
+	f.configure("delay: 1h\nprefer: "+holder.Name, labDevice+options)
 	f.Heal()
 	f.boot(other)
 	f.awaitHealth()
 	f.Partition([]int{1}, []int{2})
 	late := f.expect(holder, other)
+	if late.Options["password"] != password {
+		t.Errorf("the agent has received %q", late.Options)
+	}
 	f.Heal()
 	holder.WaitLog("stopped fencing "+other.Name, 0, recoveryTimeout)
 	late.result <- nil
