@@ -24,7 +24,7 @@ if [ "${1:-}" != minimal ]; then
     packages+=(
         pacemaker pacemaker-cli-utils resource-agents crmsh
         corosync-qdevice corosync-qnetd corosync-notifyd corosync-vqsim
-        sbd dlm-controld pcs logrotate
+        sbd dlm-controld fence-agents pcs logrotate
         mmdebstrap debhelper dpkg-dev apt-utils
         clang libclang-rt-dev pkg-config
         gcc-aarch64-linux-gnu libc6-dev-arm64-cross gcc-powerpc64le-linux-gnu libc6-dev-ppc64el-cross
