@@ -43,7 +43,7 @@ func (e *Engine) SyncInit(_, members []totem.NodeID, ring totem.RingID) {
 	e.members = append(e.members[:0], members...)
 	e.ring = ring
 	const watched = ipcmsg.VotequorumNodeQdeviceRegistered | ipcmsg.VotequorumNodeQdeviceAlive
-	if e.us.flags&watched == watched {
+	if e.us.flags&watched == watched && e.deviceVotesPerRing() {
 		e.qdeviceTimer.start(e.api, e.qdeviceSyncTimeout, e.qdeviceExpired)
 		e.waitForPoll = true
 		e.log.Infof("waiting for quorum device %s poll (but maximum for %d ms)",
