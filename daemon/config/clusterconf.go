@@ -38,6 +38,7 @@ func (l *loader) clusterConf(text []byte) {
 	c.translate(root)
 	if len(l.errs) == 0 {
 		l.walk(&c.root, "")
+		c.publish(root)
 	}
 }
 
@@ -173,7 +174,9 @@ func (c *clusterConf) translate(root *element) {
 
 	quorum := c.root.open("quorum", cman)
 	quorum.put(cman, "provider", Votequorum)
-	if two := cman.attr("two_node"); two == "1" {
+	if disk := quorumDisk(root); disk != nil {
+		c.quorumDevice(quorum, root, disk)
+	} else if two := cman.attr("two_node"); two == "1" {
 		quorum.put(cman, "two_node", two) // cman wants expected_votes to be 1 then, and votequorum wants the truth
 	} else {
 		quorum.put(cman, "expected_votes", cman.attr("expected_votes"))
@@ -181,12 +184,8 @@ func (c *clusterConf) translate(root *element) {
 	quorum.copy(root.child("quorum"))
 
 	for _, e := range root.children {
-		switch {
-		case slices.Contains(copied, e.name):
+		if slices.Contains(copied, e.name) {
 			c.root.open(e.name, e).copy(e)
-		case e.name == "quorumd":
-			c.element = e.name
-			c.fail(e.line, "quorum disks are not supported; use <quorum provider=\"NAME\"/>, or <quorum> with <device model=\"net\"/>; see corosync.conf(5)")
 		}
 	}
 }
@@ -234,6 +233,9 @@ func (c *clusterConf) nodes(list *element) []link {
 	return links
 }
 
+// cmanTokenMs is cman's default token timeout.
+const cmanTokenMs = 10000
+
 // totem makes the section of that name. The timeouts are cman's: clusters were built with them in mind.
 func (c *clusterConf) totem(root, cman *element, links []link) {
 	e := root.child("totem")
@@ -241,7 +243,7 @@ func (c *clusterConf) totem(root, cman *element, links []link) {
 	s.put(root, "version", "2")
 	s.put(root, "cluster_name", c.want(root, "name"))
 	s.put(root, "config_version", c.want(root, "config_version"))
-	for _, d := range [][2]string{{"token", "10000"}, {"token_coefficient", "0"}, {"token_retransmits_before_loss_const", "20"}, {"join", "60"}} {
+	for _, d := range [][2]string{{"token", strconv.Itoa(cmanTokenMs)}, {"token_coefficient", "0"}, {"token_retransmits_before_loss_const", "20"}, {"join", "60"}} {
 		s.put(e, d[0], d[1])
 	}
 	if key := cman.attr("keyfile"); key != "" {

@@ -199,7 +199,6 @@ func TestClusterConfErrors(t *testing.T) {
 		`<?xml version="1.0" encoding="latin1"?><cluster/>`:                 `1: xml: opening charset "latin1": unsupported encoding "latin1": must be UTF-8`,
 		strings.Repeat("<cluster>", 40):                                     "1: <cluster>: elements are nested more than 32 deep",
 		clusterText(`transport="rdma"`, ""):                                 `2: <cman>: unsupported transport "rdma": must be udp, udpb, udpu or knet`,
-		clusterText("", "<quorumd/>"):                                       `3: <quorumd>: quorum disks are not supported; use`,
 		clusterText("", "\n<totem\ntoken='fast'/>"):                         `4: <totem>: Value of key "totem.token" is expected to be integer in range (0..4294967295), but "fast" was given`,
 		clusterText("", "<totem crypto_hash='sha3'/>"):                      "3: <totem>: Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512",
 		clusterText(`two_node="1"`, "<uidgid uid='nobody1'/>"):              "3: <uidgid>: The 'nobody1' user is not found",
