@@ -278,3 +278,17 @@ func TestCmanQuorumDevice(t *testing.T) {
 	n[1].want("await 2", "STATECHANGE 1; STATECHANGE 0")
 	n[1].want("device", "/dev/sdb state=3 votes=2")
 }
+
+func TestCmanWithCorosyncConf(t *testing.T) {
+	t.Parallel()
+	c := &cmanCluster{t: t, libraries: needLibraries(t)}
+	c.Cluster = netns.New(t, netns.Options{
+		Listed: 2, Daemon: netns.GoDaemon(t), QuorumText: "device {\nmodel: qdisk\nvotes: 1\n}\n", Quorum: []netns.KV{{Key: "expected_votes", Value: "3"}},
+	})
+	p := c.form(1)[1]
+	p.want("named n1", "[1 M 1 n1 @1]")
+	p.want("count", "2")
+	p.want("register /dev/sdb 1", "0")
+	p.want("poll 1", "0")
+	p.until("votes", "members=1 total=2 expected=3 quorum=2 quorate=1")
+}
