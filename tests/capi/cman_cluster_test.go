@@ -68,6 +68,8 @@ type cmanClient struct {
 	node *netns.Node
 	in   io.Writer
 	out  chan string
+	// state is the last STATECHANGE event. The tests subscribe while the node is quorate.
+	state string
 }
 
 // client starts a client on a node, and lets it open a handle with the command init or admin, unless open is empty.
@@ -93,7 +95,7 @@ func (c *cmanCluster) client(id int, open string) *cmanClient {
 	if err := cmd.Start(); err != nil {
 		c.t.Fatal(err)
 	}
-	p := &cmanClient{c: c, node: c.Node(id), in: in, out: make(chan string, 16)}
+	p := &cmanClient{c: c, node: c.Node(id), in: in, out: make(chan string, 16), state: "STATECHANGE 1"}
 	go func() {
 		defer close(p.out)
 		for lines := bufio.NewScanner(out); lines.Scan(); {
@@ -139,6 +141,24 @@ func (p *cmanClient) want(command, answer string) {
 	p.c.t.Helper()
 	if got, want := p.ask(command), p.c.withAddresses(answer); got != want {
 		p.c.t.Fatalf("%s: %s\n got %s\nwant %s", p.node.Name, command, got, want)
+	}
+}
+
+// events waits for these events in order. It skips those that restate the membership or quorum, because a ring may form again with
+// the same members, for instance after a late JOIN of a node that has died.
+func (p *cmanClient) events(want ...string) {
+	p.c.t.Helper()
+	for len(want) > 0 {
+		got := p.ask("await 1")
+		switch {
+		case got == want[0]:
+			want = want[1:]
+		case got != p.state && !strings.HasSuffix(got, " left= joined="):
+			p.c.t.Fatalf("%s: next event\n got %s\nwant %s", p.node.Name, got, want[0])
+		}
+		if strings.HasPrefix(got, "STATECHANGE") {
+			p.state = got
+		}
 	}
 }
 

@@ -132,12 +132,12 @@ func TestQdiskd(t *testing.T) {
 	observer := c.client(1, "init")
 	observer.want("notify 1", "0")
 	c.tool(3, "leave")
-	observer.want("await 1", "STATECHANGE 1")
+	observer.events("STATECHANGE 1")
 	c.Node(2).PowerOff()
-	observer.want("await 1", "STATECHANGE 1")
+	observer.events("STATECHANGE 1")
 	c.tool(1, "status", "Nodes: 1", "Total votes: 4", "Quorum: 4")
 	c.Node(1).Exec("touch", "/run/failed")
-	observer.want("await 1", "STATECHANGE 0")
+	observer.events("STATECHANGE 0")
 	c.tool(1, "status", "Total votes: 1", "Quorum: 4 Activity blocked")
 }
 
@@ -155,6 +155,6 @@ func TestQdiskdMasterWins(t *testing.T) {
 	observer := c.client(2, "init")
 	observer.want("notify 1", "0")
 	c.Node(1).PowerOff()
-	observer.want("await 1", "STATECHANGE 1")
+	observer.events("STATECHANGE 1")
 	c.tool(2, "status", "Nodes: 1", "Quorum device votes: 1", "Total votes: 2", "Quorum: 2")
 }

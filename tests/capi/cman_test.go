@@ -62,6 +62,12 @@ func TestCmanErrors(t *testing.T) {
 	c.Start()
 	p.until("admin", "0")
 	p.want("cluster", "alpha id=4711 6.2.0 config=7")
+	_, sequence, _ := strings.Cut(c.WaitRing(cmanPatience), ".")
+	generation, err := strconv.ParseUint(sequence, 16, 32)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.want("generation", strconv.FormatUint(generation, 10))
 
 	// The client calls all functions but the two that open a handle.
 	all := len(strings.Fields(cmanFunctions)) - 2
@@ -85,12 +91,16 @@ func TestCmanErrors(t *testing.T) {
 	q.want("bind 11", "0")
 	q.want("send last 11 1", "0")
 	q.want("finish-in-callback", "1")
-	q.want("await 1", "'last' from 1:11")
+	q.events("'last' from 1:11")
 	q.want("active", "EINVAL")
 
+	p.want("notify 1", "0")
+	p.want("idle", "1")
+	p.want("reload", "0")
+	p.want("block", "CONFIG_UPDATE 7")
 	p.want("idle", "1")
 	c.Node(1).Kill()
-	p.want("await 1", "EHOSTDOWN")
+	p.events("EHOSTDOWN")
 	for _, command := range []string{"block", "active", "nodes 3", "cluster", "votes", "device", "poll 1", "bind 11", "send x 11 0", "notify 1"} {
 		p.want(command, "EHOSTDOWN")
 	}
@@ -118,23 +128,15 @@ func TestCmanMembership(t *testing.T) {
 	n[2].want("extra 1", "id=1 state=2 votes=1")
 	n[2].want("extra 3", "id=3 state=3 votes=1")
 	n[2].want("extra 9", "EINVAL")
-	_, sequence, _ := strings.Cut(c.WaitRing(cmanPatience, 1, 2), ".")
-	generation, err := strconv.ParseUint(sequence, 16, 32)
-	if err != nil {
-		t.Fatal(err)
-	}
-	n[1].want("generation", strconv.FormatUint(generation, 10))
 
 	n[1].want("notify 1", "0")
 	n[1].want("confchg 1", "0")
-	n[1].want("idle", "1")
 	c.Start(3)
-	n[1].want("await 2", "members=1,2,3 left= joined=3; STATECHANGE 1")
-	n[1].want("idle", "1")
+	n[1].events("members=1,2,3 left= joined=3", "STATECHANGE 1")
 
 	c.configure(8, "")
 	n[2].want("reload", "0")
-	n[1].want("block", "CONFIG_UPDATE 8")
+	n[1].events("CONFIG_UPDATE 8")
 
 	n[2].want("set-votes 2 0", "0")
 	n[1].until("extra 2", "id=2 state=2 votes=2")
@@ -145,7 +147,7 @@ func TestCmanMembership(t *testing.T) {
 	n[1].until("votes", "members=3 total=3 expected=3 quorum=2 quorate=1")
 
 	n[2].want("kill 3", "0")
-	n[1].want("await 2", "members=1,2 left=3 joined=; STATECHANGE 1")
+	n[1].events("members=1,2 left=3 joined=", "STATECHANGE 1")
 	n[1].want("node 3", "[3 X 1 @3 @3]")
 	n[2].want("kill 3", "EINVAL")
 
@@ -155,22 +157,22 @@ func TestCmanMembership(t *testing.T) {
 		{"shutdown 0", "TRY_SHUTDOWN 0", "EBUSY"}, {"leave 0", "TRY_SHUTDOWN 0", "EBUSY"}, {"shutdown 1", "TRY_SHUTDOWN 1", "0"},
 	} {
 		n[2].send(attempt.command)
-		voter.want("await 1", attempt.event)
+		voter.events(attempt.event)
 		voter.send("reply 0")
 		if got := n[2].answer(); got != attempt.result {
 			t.Fatalf("%s with a veto: %s, want %s", attempt.command, got, attempt.result)
 		}
 		voter.answer() // the daemon may exit before it responds
 	}
-	n[2].want("await 1", "EHOSTDOWN")
+	n[2].events("EHOSTDOWN")
 	n[1].want("confchg 0", "0")
-	n[1].want("await 1", "STATECHANGE 0")
+	n[1].events("STATECHANGE 0")
 	n[1].until("votes", "members=1 total=1 expected=3 quorum=2 quorate=0")
 
 	// A client that has stopped its notifications is not asked.
 	n[1].want("notify 0", "0")
 	c.client(1, "admin").want("shutdown 0", "0")
-	n[1].want("await 1", "EHOSTDOWN")
+	n[1].events("EHOSTDOWN")
 }
 
 func TestCmanMessages(t *testing.T) {
@@ -187,38 +189,38 @@ func TestCmanMessages(t *testing.T) {
 	n[1].want("bind 179", "EADDRINUSE")
 	n[1].want("second bind 178", "EADDRINUSE")
 	n[2].want("bind 178", "0")
-	n[1].want("await 1", "PORTOPENED 178")
+	n[1].events("PORTOPENED 178")
 	n[1].want("listening 2 178", "1")
 	n[1].want("links 4096", "255.255.255.255 255.255.255.255 @1 @1b ports 178")
 	c.client(2, "init").want("bind 178", "EADDRINUSE") // node 1 must see no event of it
 
 	n[1].want("send one 178 2", "0")
 	n[1].want("send all 0 0", "0")
-	n[2].want("await 2", "'one' from 1:178; 'all' from 1:178")
-	n[1].want("await 1", "'all' from 1:178")
+	n[2].events("'one' from 1:178", "'all' from 1:178")
+	n[1].events("'all' from 1:178")
 
 	// Senders that have not bound the port.
 	n[3].want("send unbound 178 1", "0")
-	n[1].want("await 1", "'unbound' from 3:0")
+	n[1].events("'unbound' from 3:0")
 	n[3].want("bind 12", "0")
 	n[3].want("send first 178 1", "0")
 	n[3].want("send second 178 1", "0")
-	n[1].want("await 2", "'first' from 3:12; 'second' from 3:12")
+	n[1].events("'first' from 3:12", "'second' from 3:12")
 	n[1].want("second sibling 178", "0")
-	n[1].want("await 1", "'sibling' from 1:0")
-	n[2].want("await 1", "'sibling' from 1:0")
+	n[1].events("'sibling' from 1:0")
+	n[2].events("'sibling' from 1:0")
 
 	n[3].want("send later 12 3", "0")
 	n[3].want("pending", "1")
 	n[3].want("ignore-data", "0")
-	n[3].want("await 1", "'later' from 3:12")
+	n[3].events("'later' from 3:12")
 	n[3].want("threads 200", "400")
 
 	n[2].want("unbind", "0")
-	n[1].want("await 1", "PORTCLOSED 178")
+	n[1].events("PORTCLOSED 178")
 	n[1].want("listening 2 178", "0")
 	n[2].want("bind 178", "0")
-	n[1].want("await 1", "PORTOPENED 178")
+	n[1].events("PORTOPENED 178")
 	c.Node(2).Stop()
 	n[1].until("listening 2 178", "ENOTCONN")
 }
@@ -263,19 +265,19 @@ func TestCmanQuorumDevice(t *testing.T) {
 
 	// The vote lasts through membership changes without a poll.
 	c.Node(3).Kill()
-	n[1].want("await 1", "STATECHANGE 1")
+	n[1].events("STATECHANGE 1")
 	c.Node(2).Kill()
-	n[1].want("await 1", "STATECHANGE 1")
-	n[1].want("votes", "members=1 total=3 expected=5 quorum=3 quorate=1")
+	n[1].events("STATECHANGE 1")
+	n[1].until("votes", "members=1 total=3 expected=5 quorum=3 quorate=1")
 	n[1].want("poll 0", "0")
-	n[1].want("await 1", "STATECHANGE 0")
+	n[1].events("STATECHANGE 0")
 
 	// The votes of a device that stops polling expire.
 	c.configure(8, `<cman quorum_dev_poll="500"/>`+disk)
 	n[1].want("reload", "0")
-	n[1].want("await 1", "CONFIG_UPDATE 8")
+	n[1].events("CONFIG_UPDATE 8")
 	n[1].want("poll 1", "0")
-	n[1].want("await 2", "STATECHANGE 1; STATECHANGE 0")
+	n[1].events("STATECHANGE 1", "STATECHANGE 0")
 	n[1].want("device", "/dev/sdb state=3 votes=2")
 }
 
