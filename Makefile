@@ -26,7 +26,7 @@ PROGRAMS    := $(DAEMON) $(PLUGIN_HOST) $(SIMULATOR) $(LAB) $(TOOLS)
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
-CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
+CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf cman
 API_VERSION ?= 3.2.0
 # The packages set this to libqb: programs that are built against upstream's .pc files get -lqb from them.
 PC_REQUIRES ?=
@@ -148,7 +148,7 @@ lint: ## gofmt, go vet, import rules, golangci-lint on new files
 pkgconfig: ## generate the pkg-config files
 	@mkdir -p $(BUILDDIR)
 	@for l in corosync corosync-plugin $(CLIENT_LIBS); do f=lib$$l.pc; in=library; \
-	  case $$l in corosync|corosync-plugin) f=$$l.pc; in=$$l;; coroipcc) in=$$l;; Sa*) in=openais;; esac; \
+	  case $$l in corosync|corosync-plugin) f=$$l.pc; in=$$l;; coroipcc|cman) in=$$l;; Sa*) in=openais;; esac; \
 	  sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@INCLUDEDIR@|$(patsubst $(PREFIX)/%,$${prefix}/%,$(INCLUDEDIR))|; s|@VERSION@|$(API_VERSION)|'"; \
 	  s|@NAME@|$$l|; s|@REQUIRES@|$(PC_REQUIRES)|; s|@SYSCONFDIR@|$(SYSCONFDIR)|; s|@LOCALSTATEDIR@|$(LOCALSTATEDIR)|" packaging/pkgconfig/$$in.pc.in > $(BUILDDIR)/$$f || exit 1; done
 

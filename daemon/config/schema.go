@@ -490,7 +490,8 @@ var fixedKeys = []string{
 }
 
 // reloadPrefixes are the sections whose vanished keys a reload deletes, in order.
-var reloadPrefixes = []string{"logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle."}
+var reloadPrefixes = []string{"logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.",
+	"cluster.clusternodes.", "cluster.cman.", "cluster.logging.", "cluster.quorumd.", "cluster.totem."}
 
 // Value reads the text of a key as in the file, where a number has no type. False: the file may not say so.
 func Value(key, text string) (icmap.Value, bool) {

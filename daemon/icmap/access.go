@@ -67,7 +67,9 @@ func (m *Map) ProtectDaemonKeys() {
 //   - log files. Another user could have it append to any file of the machine. The C daemon lets all clients.
 //   - the program that is to take the place of the daemon
 //   - programs that are to run beside it
+//   - the settings of qdiskd, which name a disk, log files and commands
 func IsForRoot(key string) bool {
 	return strings.HasPrefix(key, "logging.") && strings.HasSuffix(key, ".logfile") ||
-		strings.HasPrefix(key, "runtime.replace.") || strings.HasPrefix(key, "runtime.components.") || strings.HasPrefix(key, "service.")
+		strings.HasPrefix(key, "runtime.replace.") || strings.HasPrefix(key, "runtime.components.") || strings.HasPrefix(key, "service.") ||
+		strings.HasPrefix(key, "cluster.quorumd") || strings.HasPrefix(key, "cluster.logging")
 }

@@ -14,7 +14,7 @@ import (
 
 // confdb1x is 1.4's object database, a tree of objects with keys. It is another view of the map of keys:
 //
-//   - An object is a prefix of keys, "totem.interface.0.". So there is one of a name.
+//   - An object is a prefix of keys, "totem.interface.0.". So there is one of a name, except in the trees of libccs.
 //   - Objects that a client has made, and that have no key yet, are in shared1x.
 //   - Only tracking needs the engine, which is cmap. It has one tracker of all keys, and the dialect picks.
 type confdb1x struct {
@@ -140,14 +140,14 @@ func (d *confdb1x) answer(r *confdbRequest) confdbAnswer {
 
 // onObject answers a request about an object, or returns false.
 func (d *confdb1x) onObject(r *confdbRequest, path string, a *confdbAnswer) bool {
-	below := path + string(r.Name) + "."
 	switch r.ID {
 	case ipcmsg.Confdb1xReqObjectCreate:
-		a.Object, a.Error = d.create(below)
+		a.Object, a.Error = d.create(d.server.newObject(path, string(r.Name)))
 	case ipcmsg.Confdb1xReqObjectDestroy:
 		return d.destroy(path)
 	case ipcmsg.Confdb1xReqObjectFind:
-		if r.Find != 0 || len(r.Name) == 0 || !d.server.hasObject(below) {
+		below, ok := d.find(path, string(r.Name), r.Find)
+		if !ok || len(r.Name) == 0 {
 			return false
 		}
 		a.Object, a.Error = d.number(below)
@@ -158,13 +158,13 @@ func (d *confdb1x) onObject(r *confdbRequest, path string, a *confdbAnswer) bool
 			return false
 		}
 		a.Object, a.Error = d.number(path + name + ".")
-		a.Find, a.Name = a.Object, []byte(name)
+		a.Find, a.Name = a.Object, []byte(objectName(path+name+"."))
 	case ipcmsg.Confdb1xReqObjectParentGet:
 		if path != "" {
 			a.Object, a.Error = d.number(parent1x(path))
 		}
 	case ipcmsg.Confdb1xReqObjectNameGet:
-		a.Name = []byte(name1x(path))
+		a.Name = []byte(objectName(path))
 	}
 	return true
 }
@@ -284,6 +284,11 @@ func (d *confdb1x) child(parent string, find uint64) (string, bool) {
 		}
 		from = behind(last.path)
 	}
+	return d.childFrom(parent, from)
+}
+
+// childFrom returns the name of the first object in a parent that is not before from.
+func (d *confdb1x) childFrom(parent, from string) (string, bool) {
 	best, _ := d.server.emptyFrom(from, parent)
 	for range maxSteps {
 		key, ok := d.server.cfg.DB.From(from)

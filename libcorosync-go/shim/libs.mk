@@ -16,7 +16,7 @@ SHIMINCLUDE := $(if $(wildcard include/corosync/cpg.h),-Iinclude)
 HAVE_CC     := $(shell command -v $(firstword $(CC)) 2>/dev/null)
 
 # name and version of each library; the first number is that of the soname.
-LIBS               := corosync_common corosync-go-shim cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf
+LIBS               := corosync_common corosync-go-shim cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf cman
 LIBVER_corosync_common := 4.0.0
 LIBVER_corosync-go-shim := 1.0.0
 LIBVER_cpg         := 4.1.0
@@ -37,13 +37,16 @@ LIBVER_SaEvt       := 3.0.0
 LIBVER_SaMsg       := 4.0.0
 LIBVER_SaTmr       := 3.0.0
 LIBVER_SaAmf       := 3.0.0
+LIBVER_cman        := 3.0.0
+LIBDEP_cman        := quorum votequorum cfg cmap cpg
+LIBSRC_cman        := cman.c cman_cluster.c cman_data.c cman_device.c cman_events.c cman_nodes.c cman_unsupported.c
 LIBDEP_sam         := quorum cmap
 LIBSRC_sam         := sam.c sam_parent.c
 LIBSRC_confdb      := confdb.c confdb_reader.c
 LIBSRC_logsys      := logsys.c logsys_names.c logsys_output.c logsys_recorder.c
 # The headers that differ in corosync 1.4 come first.
 LIBFLAGS_coroipcc  := -Iinclude/corosync-1.4
-HEADERS            := $(wildcard include/*/*.h include/*/*/*.h)
+HEADERS            := $(wildcard include/*.h include/*/*.h include/*/*/*.h)
 # What a library is made of, if not of its own name, and what it links. The shared code has a soname of its own, because a
 # program may also load the distribution's libcorosync_common.
 LIBSRC_corosync_common := common.c
@@ -89,11 +92,12 @@ libs-core: check-arch $(GLIBC)/symbols
 	@rm -f $(BUILDDIR)/libcorosync-go.h
 	@for copy in $(CORE_COPIES); do cp --remove-destination $(BUILDDIR)/$(CORE) $(BUILDDIR)/$$copy || exit 1; done
 
+# When ld looks for a dependency, it prefers a copy that needs libc, which may be the distribution's. So each library needs libc.
 define LIBRULE
 $(BUILDDIR)/lib$(1).so.$(LIBVER_$(1)): $(call LIBSRC,$(1)) $(SHIMDIR)/$(1).map $(wildcard $(SHIMDIR)/*.h) $(HEADERS) $(COREDIR)/core.h $(SHIMDIR)/libs.mk $(GLIBC)/symbols $(foreach d,$(call LIBDEP,$(1)),$(BUILDDIR)/lib$(d).so.$(LIBVER_$(d)))
 	$(CC) $(CFLAGS) $(LIBFLAGS_$(1)) $(SHIMFLAGS) $$(SHIMLINK) $(if $(filter corosync% coroipcc logsys,$(1)),-Wl$(COMMA)-z$(COMMA)nodelete) \
 	  -Wl,-soname,$(call SONAME,$(1)) -Wl,--version-script=$(SHIMDIR)/$(1).map -o $$@ $(call LIBSRC,$(1)) \
-	  -L$(BUILDDIR) $(addprefix -l,$(call LIBDEP,$(1))) -L$(GLIBC) -lpthread -ldl
+	  -L$(BUILDDIR) $(addprefix -l,$(call LIBDEP,$(1))) -L$(GLIBC) -lpthread -ldl -Wl,--no-as-needed -lc
 	@ln -sf lib$(1).so.$(LIBVER_$(1)) $(BUILDDIR)/$(call SONAME,$(1))
 	@ln -sf $(call SONAME,$(1)) $(BUILDDIR)/lib$(1).so
 endef

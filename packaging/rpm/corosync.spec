@@ -126,6 +126,23 @@ Requires: liblogsys-devel%{?_isa} = %{version}-%{release}
 %description plugin-devel
 Headers for building a service engine that corosync-plugin runs.
 
+%package -n cmanlib
+Summary:  Cluster engine: CMAN compatibility library
+Epoch:    0
+Requires: corosynclib%{?_isa} = %{version}-%{release}
+
+%description -n cmanlib
+libcman lets applications written for the cluster manager of Red Hat Cluster
+Suite 3, such as cman_tool and qdiskd, run on corosync.
+
+%package -n cmanlib-devel
+Summary:  Cluster engine: libcman development files
+Epoch:    0
+Requires: cmanlib%{?_isa} = %{version}-%{release}
+
+%description -n cmanlib-devel
+The header and linker symlink for building applications with libcman.
+
 # Successors of the packages of 3.1.7+go1. Obsoletes would erase corosync-go, whose script then stops and disables
 # the service.
 %package go
@@ -298,6 +315,7 @@ fi
 /usr/lib64/libcorosync-go*.so
 %exclude /usr/lib64/libcoroipcc.so.*
 %exclude /usr/lib64/liblogsys.so.*
+%exclude /usr/lib64/libcman.so.*
 
 %files -n libcoroipcc
 %license /usr/share/licenses/corosync/LICENSE
@@ -333,6 +351,15 @@ fi
 /usr/include/corosync/lcr
 /usr/lib64/pkgconfig/corosync-plugin.pc
 
+%files -n cmanlib
+%license /usr/share/licenses/corosync/LICENSE
+/usr/lib64/libcman.so.*
+
+%files -n cmanlib-devel
+/usr/include/libcman.h
+/usr/lib64/libcman.so
+/usr/lib64/pkgconfig/libcman.pc
+
 %files -n corosynclib-devel
 /usr/include/corosync
 %exclude /usr/include/corosync/coroipc_types.h
@@ -367,4 +394,5 @@ fi
 /usr/lib64/libsam.so
 /usr/lib64/libvotequorum.so
 /usr/lib64/pkgconfig/*
+%exclude /usr/lib64/pkgconfig/libcman.pc
 /usr/share/man/man3/*
