@@ -12,7 +12,7 @@ func NewSafePlan(seed uint64) Plan {
 	r := rand.New(rand.NewPCG(seed, 0x73616665))
 	p := pick(r, NewPlan, NewPlan, NewGuardedPlan, NewReplacedPlan, NewAdministeredPlan)(seed)
 	p.SafeEvery = pick(r, 1, 2, 5)
-	if p.Nodes <= 8 {
+	if p.Nodes <= 8 && p.MaxMessages != 1 { // one frame per visit cannot carry that load, whatever the guarantee
 		p.SpyEvery = between(r, 20*time.Millisecond, 300*time.Millisecond)
 	}
 	return p
