@@ -283,8 +283,7 @@ static int totem_family_get(void)
 
 static int totem_mcast(const struct iovec *iov, unsigned int count, unsigned int guarantee)
 {
-	(void)guarantee;
-	tell(FROM_MESSAGE, message_epoch, 0, iov, (int)count);
+	tell(FROM_MESSAGE, message_epoch, guarantee == TOTEM_SAFE, iov, (int)count);
 	return 0;
 }
 

@@ -27,6 +27,7 @@ const (
 	evsMost    = 50  // groups in one call
 	evsMembers = 384 // nodes in a list
 	evsService = 0
+	evsSafe    = 3 // EVS_TYPE_SAFE
 )
 
 // Results, as cs_error_t.
@@ -189,7 +190,11 @@ func (e *evs) request(client uint64, req []byte) error {
 			return e.answer(client, id+2, resultInvalid)
 		}
 		body := ne.AppendUint64(nil, uint64(len(groups)/evsGroup))
-		if err := e.tell(fromMessage, 0, 0, append(append(body, groups...), data[:size]...)); err != nil {
+		guarantee := uint64(totemAgreed)
+		if len(req) >= head+4 && ne.Uint32(req[head:]) == evsSafe {
+			guarantee = totemSafe
+		}
+		if err := e.tell(fromMessage, 0, guarantee, append(append(body, groups...), data[:size]...)); err != nil {
 			return err
 		}
 		return e.answer(client, id+2, resultOK)

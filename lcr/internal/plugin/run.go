@@ -131,6 +131,11 @@ func (s *server) connect(ctx context.Context) (votes *quorum.Client, err error) 
 				defer s.mu.Unlock()
 				s.seq = r.Seq
 			},
+			Transitional: func(_ cpg.RingID, continuing []uint32) {
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				s.round.transitional(continuing, s.seq)
+			},
 		}})
 		if err != nil {
 			return err
@@ -270,7 +275,7 @@ func (s *server) heard(m message) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if m.kind == fromMessage {
-			s.round.multicast(m.number, m.body)
+			s.round.multicast(m.number, m.client, m.body)
 		} else {
 			s.round.synced(m.number)
 		}
@@ -285,7 +290,11 @@ func (s *server) send(ctx context.Context) error {
 			return err
 		}
 		for _, msg := range batch {
-			if err := s.group.Send(ctx, msg); err != nil {
+			send := s.group.Send
+			if isSafe(msg) {
+				send = s.group.SendSafe
+			}
+			if err := send(ctx, msg); err != nil {
 				return err
 			}
 		}

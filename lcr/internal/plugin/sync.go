@@ -11,9 +11,20 @@ const (
 	groupBegin    = 1 + iota // a round begins
 	groupDone                // body: an engine has told all it has
 	groupSync                // body: a message of a synchronisation
-	groupOrdinary            // body: any other message
+	groupOrdinary            // body: any other message; its guarantee replaces the number
 	groupHead     = 9
 )
+
+// Guarantees, as a plug-in names them.
+const (
+	totemAgreed = 0
+	totemSafe   = 1
+)
+
+// isSafe reports whether a message of the group needs safe delivery.
+func isSafe(msg []byte) bool {
+	return msg[0] == groupOrdinary && binary.LittleEndian.Uint64(msg[1:]) == totemSafe
+}
 
 // round brings the plug-ins of all nodes to one state after a change of the membership, as corosync 1.x did:
 //
@@ -27,6 +38,7 @@ type round struct {
 	engines uint32 // that synchronise
 
 	members []member
+	staying []uint32 // the transitional configuration, if it was reported ahead of the view
 	settled []uint32 // nodes of the last round that was finished
 	number  uint64   // 0 while none is under way
 	epoch   uint32   // how many have begun here
@@ -69,26 +81,46 @@ func groupMessage(kind byte, number uint64, body []byte) []byte {
 	return append(b, body...)
 }
 
-// view takes a change of the membership.
-func (r *round) view(members []member, seq uint64) {
-	before := nodes(r.members)
-	r.abort()
-	r.members, r.ring, r.running = slices.Clone(members), seq, false
-	now := nodes(members)
-	var stay, left, joined []uint32
-	for _, id := range before {
-		if slices.Contains(now, id) {
+// transitional takes the nodes that continue together into the next ring. If members are missing, the plug-in must learn that
+// before the safe messages that those may lack.
+func (r *round) transitional(continuing []uint32, seq uint64) {
+	if stay, left := r.divide(continuing); len(left) > 0 && r.running {
+		r.staying = stay
+		r.plugin(toConfiguration, 1, ring(seq, stay, left, nil))
+	}
+}
+
+// divide returns the nodes of the plug-in's present configuration that are in a list, and the others.
+func (r *round) divide(list []uint32) (stay, left []uint32) {
+	present := r.staying
+	if present == nil {
+		present = nodes(r.members)
+	}
+	for _, id := range present {
+		if slices.Contains(list, id) {
 			stay = append(stay, id)
 		} else {
 			left = append(left, id)
 		}
 	}
+	return stay, left
+}
+
+// view takes a change of the membership.
+func (r *round) view(members []member, seq uint64) {
+	now, reported := nodes(members), r.staying != nil
+	stay, left := r.divide(now)
+	r.abort()
+	r.members, r.staying, r.ring, r.running = slices.Clone(members), nil, seq, false
+	var joined []uint32
 	for _, id := range now {
-		if !slices.Contains(before, id) {
+		if !slices.Contains(stay, id) {
 			joined = append(joined, id)
 		}
 	}
-	r.plugin(toConfiguration, 1, ring(seq, stay, left, nil))
+	if !reported || len(left) > 0 {
+		r.plugin(toConfiguration, 1, ring(seq, stay, left, nil))
+	}
 	r.plugin(toConfiguration, 0, ring(seq, now, nil, joined))
 	lowest := slices.MinFunc(members, func(a, b member) int {
 		if a.node != b.node {
@@ -172,10 +204,10 @@ func (r *round) synced(engine uint32) {
 }
 
 // multicast sends a message of the plug-in. One of a synchronisation that is over is dropped.
-func (r *round) multicast(epoch uint32, body []byte) {
+func (r *round) multicast(epoch uint32, guarantee uint64, body []byte) {
 	switch {
 	case epoch == 0:
-		r.send(groupMessage(groupOrdinary, 0, body))
+		r.send(groupMessage(groupOrdinary, guarantee, body))
 	case epoch == r.epoch && r.number != 0:
 		r.send(groupMessage(groupSync, r.number, body))
 	}
