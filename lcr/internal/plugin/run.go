@@ -45,6 +45,7 @@ type server struct {
 	group *cpg.Client
 	out   *hostio.Queue // to the group
 	in    *hostio.Queue // to the plug-in
+	log   hostio.Log
 
 	mu        sync.Mutex // guards the next ones
 	round     round
@@ -64,7 +65,8 @@ func Run(ctx context.Context, set Settings) error {
 	if number, ok := openais.Number(set.Name); ok && set.Host == "" {
 		return runNative(ctx, set, number)
 	}
-	s := &server{set: set, out: hostio.NewQueue(), in: hostio.NewQueue(), addresses: make(map[uint32]bool)}
+	s := &server{set: set, out: hostio.NewQueue(), in: hostio.NewQueue(), log: hostio.NewLog(set.Name), addresses: make(map[uint32]bool)}
+	defer s.log.Close()
 	votes, err := s.connect(ctx)
 	if err != nil {
 		return err
@@ -219,7 +221,6 @@ func (s *server) greet(ctx context.Context, line *os.File) (service uint32, err 
 		}
 	}()
 	in := bufio.NewReader(oneByOne{line})
-	const logError = 3
 	var logged []string // the errors so far, which explain a failure
 	for {
 		m, err := readFrame(in)
@@ -266,11 +267,7 @@ func (s *server) heard(m message) {
 	case fromConnected:
 		s.clients.connected(m.client, m.number != 0)
 	case fromLog:
-		const debug = 7
-		if m.number >= debug {
-			return
-		}
-		fmt.Fprintf(os.Stderr, "<%d>%s: %s\n", m.number, s.set.Name, m.body) // as journald reads it
+		s.logged(m.number, string(m.body))
 	case fromMessage, fromSynced:
 		s.mu.Lock()
 		defer s.mu.Unlock()

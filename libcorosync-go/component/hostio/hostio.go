@@ -22,6 +22,21 @@ func ReportError(err error) { notify.Error(err) }
 // take the clients.
 func ReportAbort(err error) { notify.Abort(err) }
 
+// Log writes to the log of the supervising daemon. It never blocks, and drops messages while 256 are pending.
+type Log struct{ queue *notify.Queue }
+
+// NewLog returns the log of a service.
+func NewLog(service string) Log { return Log{notify.NewQueue(service)} }
+
+// Warning writes a message at that level.
+func (l Log) Warning(text string) { l.queue.Warning(text) }
+
+// Notice writes a message at that level.
+func (l Log) Notice(text string) { l.queue.Noticef("%s", text) }
+
+// Close sends the pending messages, for at most a second.
+func (l Log) Close() { l.queue.Close() }
+
 // Queue passes messages from code that must not block to a goroutine that sends them.
 type Queue = outbox.Queue
 

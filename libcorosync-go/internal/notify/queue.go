@@ -57,9 +57,12 @@ func (q *Queue) put(key, text string) {
 // Warningf writes to the daemon's log, and to standard error for a service without a supervisor.
 func (q *Queue) Warningf(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	q.put("X_WARNING", text)
+	q.Warning(text)
 	fmt.Fprintf(os.Stderr, "%s: %s\n", q.name, text)
 }
+
+// Warning writes only to the daemon's log.
+func (q *Queue) Warning(text string) { q.put("X_WARNING", text) }
 
 // Noticef writes to the daemon's log.
 func (q *Queue) Noticef(format string, args ...any) { q.put("X_NOTICE", fmt.Sprintf(format, args...)) }

@@ -1,0 +1,27 @@
+package plugin
+
+import (
+	"fmt"
+	"os"
+)
+
+// The syslog priorities of a plug-in's messages.
+const (
+	logError = 3 + iota
+	logWarning
+	logNotice
+	logInfo
+)
+
+// logged takes a message of the plug-in. Standard error alone is not enough, because the daemon's systemd unit discards it.
+func (s *server) logged(priority uint32, text string) {
+	switch {
+	case priority <= logWarning:
+		s.log.Warning(text)
+	case priority == logNotice:
+		s.log.Notice(text)
+	}
+	if priority <= logInfo {
+		fmt.Fprintf(os.Stderr, "<%d>%s: %s\n", priority, s.set.Name, text) // as journald reads it
+	}
+}
