@@ -25,7 +25,7 @@ func cSymbols(t *testing.T, tr *tree) []string {
 	dir := t.TempDir()
 	// The Go core is private to the libraries, which load it at run time.
 	tr.run(t, "make", fmt.Sprint("-j", runtime.NumCPU()), "--old-file=libs-core", "libs", "CC=gcc", "CFLAGS=-O0", "BUILDDIR="+dir)
-	entries := glob(t, tr.dir, "include/*/*.h", "include/*/*/*.h")
+	entries := glob(t, tr.dir, "include/*.h", "include/*/*.h", "include/*/*/*.h")
 	for _, name := range glob(t, dir, "lib*.so", "corosync-plugin-host") {
 		entries = append(entries, exportedSymbols(t, filepath.Join(dir, name))...)
 	}
