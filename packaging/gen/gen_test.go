@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -199,7 +200,11 @@ func TestFunctionPages(t *testing.T) {
 					t.Errorf("%s: error %q: %q", f.name, e.name, e.text)
 				}
 			}
-			if len(f.errors) == 0 && f.group == f.name && h.file != "corotypes.h" && !strings.Contains(strings.Join(f.text, " "), "for one type each") {
+			if h.library == "logsys" { // it has no error codes
+				if !slices.ContainsFunc(f.params, func(p item) bool { return p.name == "" }) {
+					t.Errorf("%s: no result", f.name)
+				}
+			} else if len(f.errors) == 0 && f.group == f.name && h.file != "corotypes.h" && !strings.Contains(strings.Join(f.text, " "), "for one type each") {
 				t.Errorf("%s: no errors", f.name)
 			}
 		}

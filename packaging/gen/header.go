@@ -30,7 +30,7 @@ type item struct{ name, text string }
 
 var (
 	onlyCPlusPlus = regexp.MustCompile(`(?m)^#ifdef __cplusplus\n(.*\n)*?#endif\n`)
-	declaration   = regexp.MustCompile(`^(?:extern )?(const char \*|char \*|cs_error_t |pload_error_t |int |unsigned int |void )([a-z]\w+)\(((?s).*)\);$`)
+	declaration   = regexp.MustCompile(`^(?:extern )?(const char \*|char \*|cs_error_t |pload_error_t |int |unsigned int |void )([a-z]\w*)\(((?s).*)\);$`)
 	linkWith      = regexp.MustCompile(`-l(\w+)`)
 )
 

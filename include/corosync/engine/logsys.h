@@ -9,7 +9,7 @@
  * and records also go to the flight recorder, a ring buffer in memory.
  *
  * A plug-in declares only subsystems. corosync-plugin(8) writes its messages to
- * the daemon's standard error, whatever the settings, and has no flight recorder.
+ * the daemon's log, whatever the settings, and has no flight recorder.
  *
  * The functions are thread-safe, but not async-signal-safe.
  */
