@@ -11,6 +11,9 @@ import (
 // stateWaiting is the state of a service that waits for nodes.
 const stateWaiting = "waiting"
 
+// stateFencing is the state of a service that waits until absent nodes are fenced.
+const stateFencing = "fencing"
+
 // componentHealth is what --components shows about a service apart from the columns of its table.
 type componentHealth struct {
 	Problem      string   `json:"problem"`

@@ -151,7 +151,7 @@ func (cl *cluster) nodesJSON(ctx context.Context) jsonNodes {
 func componentsJSON(rows []componentRow, health []componentHealth) jsonComponents {
 	out := jsonComponents{make([]jsonComponent, len(rows))}
 	for i, row := range rows {
-		if row[2] == stateWaiting { // the list of states is closed, and clients get the same error in both
+		if row[2] == stateWaiting || row[2] == stateFencing { // the list of states is closed
 			row[2] = "no quorum"
 		}
 		out.Components[i] = jsonComponent{

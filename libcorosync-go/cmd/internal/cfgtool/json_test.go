@@ -102,6 +102,9 @@ func TestJSONComponents(t *testing.T) {
 		!strings.Contains(r.Stdout, "\nh     -        ending     -        -      -        -                     -\n") {
 		t.Errorf("%s", r.Stdout)
 	}
+
+	told["a"]["state"] = stateFencing
+	tooltest.Documented(t, "corosync-cfgtool --components", r.Stdout, d.Run(run, "cfgtool --components --output json", "").Stdout)
 }
 
 // Actions without a document leave standard output empty.
