@@ -33,6 +33,7 @@ var kinds = map[string]struct{ packages, commands string }{
 	"qb":          {packages: "libqb-dev"},
 	"development": {packages: "libsam4 gcc libc6-dev dpkg-dev pkg-config libcpg-dev libcmap-dev libcfg-dev libquorum-dev libvotequorum-dev libsam-dev"},
 	"clients":     {packages: "sbd dlm-controld"},
+	"services":    {packages: "gcc libc6-dev make pkg-config libqb-dev fence-agents"},
 	"upgrade":     {commands: fetchUpgrade},
 	"autopkgtest": {"autopkgtest dpkg-dev", fetchTests},
 	"manual":      {"openssh-client openssh-server", prepareManual},
