@@ -26,7 +26,7 @@ LAYOUT(cman_cluster_t, 24, ci_number, 18);
 LAYOUT(cman_extra_info_t, 68, ei_addresses, 64);
 LAYOUT(cman_qdev_info_t, 264, qi_votes, 260);
 
-#define PATIENCE_MS 55000
+#define PATIENCE_MS 30000
 
 static cman_handle_t h;
 static int events, finish_in_callback, received;
