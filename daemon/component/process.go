@@ -304,17 +304,20 @@ func printable(text string) string {
 const plugins = ".lcrso"
 
 // runner is that program. It is installed beside the daemon.
-func runner() string {
+func runner() string { return installed(runnerName) }
+
+// installed returns the path of an executable in the directory of the daemon's own.
+func installed(name string) string {
 	self, err := os.Executable()
 	if err != nil {
 		self = "/usr/sbin/corosync"
 	}
-	return filepath.Join(filepath.Dir(self), runnerName)
+	return filepath.Join(filepath.Dir(self), name)
 }
 
 const runnerName = "corosync-plugin"
 
-// fencerName is the executable of the fencing service. It is installed beside the daemon too.
+// fencerName is the executable of the fencing service.
 const fencerName = "corosync-fence"
 
 // Pass gives a client of 1.x to the service that it has asked for. It reports whether there is one. hello

@@ -223,7 +223,7 @@ func find(directory, name, program string) (string, error) {
 			if slices.Contains(native, name) {
 				program = runner()
 			} else if name == ipcmsg.FenceService {
-				program = filepath.Join(filepath.Dir(runner()), fencerName)
+				program = installed(fencerName)
 			} else if file := filepath.Join(pluginDirectory, "service_"+short+plugins); exists(file) {
 				program = file
 			}

@@ -206,13 +206,11 @@ func (h host) ConfigIsStale() { h.depart(wire.Departure{Reason: wire.DepartureSt
 
 // Incidents serves the view service.
 func (h host) Incidents(limit int) ([][]byte, cserr.Error) {
-	switch {
-	case h.env.Diagnosis == nil:
-		return nil, cserr.NotSupported
-	case h.diagnosis.recorder == nil:
-		return nil, cserr.TryAgain
+	r, res := h.recorder()
+	if res != cserr.OK {
+		return nil, res
 	}
-	return h.diagnosis.recorder.Incidents(limit), cserr.OK
+	return r.Incidents(limit), res
 }
 
 const (

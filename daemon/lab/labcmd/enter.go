@@ -13,10 +13,7 @@ import (
 // enter returns the command that enters a node from the keeper's namespaces.
 func (l *lab) enter(r request) (answer, error) {
 	n := l.nodes[r.Nodes[0]-1]
-	l.mu.Lock()
-	dead := n.state == off
-	l.mu.Unlock()
-	if dead {
+	if l.isOff(n) {
 		return answer{}, fmt.Errorf("node %d is powered off; use `start`", n.ID)
 	}
 	argv := r.Argv
