@@ -219,8 +219,10 @@ type observed struct {
 var (
 	ringSeq  = regexp.MustCompile(`(Ring ID: *\d+)\.[0-9a-f]+`)
 	dateLine = regexp.MustCompile(`(?m)^Date: .*\n`)
-	logLine  = regexp.MustCompile(`^\w{3} \d+ [\d:.]+ \[\d+\] \S+ corosync (\w+) +\[(\w+) *\] (.*)$`)
+	logLine  = regexp.MustCompile(`(?m)^\w{3} \d+ [\d:.]+ \[\d+\] \S+ corosync (\w+) +\[(\w+) *\] (.*)$`)
 	number   = regexp.MustCompile(`\b[0-9a-f]*[0-9][0-9a-f]*\b|\b\w+\.(c|go):\d+`) // also places in sources
+
+	stderrLine = regexp.MustCompile(`(?m)^\w{3} \d+ [\d:.]+ (\w+) +\[(\w+) *\] (.*)\n`)
 )
 
 // stateOf is what quorumtool says of a node, without dates and ring numbers.
@@ -264,6 +266,13 @@ func settle(c *netns.Cluster, ids []int, want string) string {
 // play does the steps and observes. want, if not nil, is what is expected after each.
 func play(t *testing.T, opt netns.Options, steps []step, want []string) observed {
 	t.Helper()
+	opt.Fill()
+	// A reload makes the C daemon drop the lines that its log thread has not yet written to the file.
+	// Standard error is written without that thread, and is complete.
+	logsToStderr := opt.DaemonOf(1).Name == netns.CDaemon().Name
+	if logsToStderr {
+		opt.Logging = slices.Concat(opt.Logging, kv("to_stderr", "yes"))
+	}
 	c := netns.New(t, opt)
 	o := observed{logs: map[string]bool{}}
 	for i, s := range steps {
@@ -290,13 +299,22 @@ func play(t *testing.T, opt netns.Options, steps []step, want []string) observed
 		} else if code, ok := n.Proc().Wait(time.Second); ok && code != -9 {
 			o.exits = append(o.exits, fmt.Sprintf("%s: %d", n.Name, code))
 		}
-		for line := range strings.SplitSeq(n.ReadLog(), "\n") {
-			if m := logLine.FindStringSubmatch(line); m != nil && m[1] != "debug" {
+		b, err := os.ReadFile(filepath.Join(n.Dir(), "log/daemon.out"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		output := string(b)
+		lines := logLine.FindAllStringSubmatch(n.ReadLog(), -1)
+		if logsToStderr {
+			lines, output = stderrLine.FindAllStringSubmatch(output, -1), stderrLine.ReplaceAllString(output, "")
+		}
+		for _, m := range lines {
+			if m[1] != "debug" {
 				o.logs[fmt.Sprintf("%s [%s] %s", m[1], m[2], number.ReplaceAllString(m[3], "N"))] = true
 			}
 		}
-		if b, err := os.ReadFile(filepath.Join(n.Dir(), "log/daemon.out")); err == nil && len(b) > 0 {
-			o.logs["output: "+number.ReplaceAllString(string(b), "N")] = true
+		if output != "" {
+			o.logs["output: "+number.ReplaceAllString(output, "N")] = true
 		}
 	}
 	return o
@@ -318,7 +336,6 @@ var logAllowed = []struct{ re, why string }{
 	{`\[MAIN\] Cluster traffic is not encrypted`, "3.1 does not warn of it"},
 	{`\[MAIN\] A single node failure can make sbd reset all`, "3.1 does not warn of it"},
 	{`\[TOTEM\] Partial partition( resolved)?: `, "a partition is made one node after the other, and 3.1 does not notice"},
-	{`^\+ .* UDPU member`, "a C daemon that hardly gets to run does not always say it"},
 	{`Service engine (un)?loaded: corosync view|\[QB\] server name: view`, "3.1 does not have this service"},
 }
 
