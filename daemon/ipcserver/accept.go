@@ -137,6 +137,8 @@ func (s *Server) greet(h *handshake) (done bool) {
 
 // decide admits or refuses a client that has greeted.
 func (s *Server) decide(h *handshake) {
+	// The client may be the successor of a connection that hung up in this turn, whose state would be in its way.
+	s.disconnectClosing()
 	creds, needs := h.p.Credentials(), ringUsage
 	if s.cfg.Sockets {
 		needs = socketUsage
