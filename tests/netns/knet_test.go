@@ -111,7 +111,10 @@ func (c *Cluster) rewrite(change func(*Options)) {
 
 // The key, the cipher and encryption as such change while messages flow. Nothing is lost, and the ring stays.
 func TestKnetKeyChange(t *testing.T) {
-	c := New(t, Options{Nodes: 3, Transport: Knet, Daemons: mixed(t, 3), Totem: encrypt("aes256", "sha256", oldKey), Debug: true})
+	// Debug output of libknet would fill its log pipe while a C daemon reloads. Only the reloading thread reads that
+	// pipe, and libknet sleeps and retries for each further line, which can outlast the token timeout.
+	const debugCFG = "logging {\nlogger_subsys {\nsubsys: CFG\ndebug: on\n}\n}\n"
+	c := New(t, Options{Nodes: 3, Transport: Knet, Daemons: mixed(t, 3), Totem: encrypt("aes256", "sha256", oldKey), Tail: debugCFG})
 	ring := c.UpAndFormed(20 * time.Second)
 	recs := c.RecordAll(Load{Size: "64:5000", Rate: 200})
 	for _, next := range [][]KV{encrypt("aes256", "sha256", newKey), encrypt("aes128", "sha1", newKey), encrypt("none", "none", newKey), encrypt("aes256", "sha512", oldKey)} {
