@@ -74,7 +74,7 @@ func (c *conn) SetData(v any) { c.data = v }
 // Acknowledges says that the client waits for an answer to every request.
 func (c *conn) Acknowledges() bool { return c.coro != nil }
 
-// Close disconnects the client at the end of the turn.
+// Close disconnects the client by the end of the turn.
 func (c *conn) Close() {
 	if !c.isClosing {
 		c.isClosing = true

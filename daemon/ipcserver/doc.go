@@ -26,7 +26,7 @@
 //
 // Everything runs on the owner goroutine, and nothing waits. The server wakes and disconnects clients once, at the end of the
 // turn. The trackers of the map make events at the end of the turn too. They must come first, so call New after their hook is
-// registered.
+// registered. Before a new client is admitted, pending disconnects are carried out early.
 //
 // It answers to exec/ipc_glue.c of corosync 3.1.
 package ipcserver

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -299,11 +298,7 @@ func play(t *testing.T, opt netns.Options, steps []step, want []string) observed
 		} else if code, ok := n.Proc().Wait(time.Second); ok && code != -9 {
 			o.exits = append(o.exits, fmt.Sprintf("%s: %d", n.Name, code))
 		}
-		b, err := os.ReadFile(filepath.Join(n.Dir(), "log/daemon.out"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		output := string(b)
+		output := n.Proc().Output()
 		lines := logLine.FindAllStringSubmatch(n.ReadLog(), -1)
 		if logsToStderr {
 			lines, output = stderrLine.FindAllStringSubmatch(output, -1), stderrLine.ReplaceAllString(output, "")
