@@ -3,6 +3,9 @@
 package netns
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -37,6 +40,32 @@ func TestFIPSBesideC(t *testing.T) {
 		n.Record(Load{Window: 100}).WaitDelivered(1000, patience)
 	}
 	c.WaitRing(patience)
+}
+
+// Go's cryptographic module can touch 32 MiB when it seeds its generator. That must not happen while the node is paused.
+func TestFIPSDoesNotLengthenPause(t *testing.T) {
+	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
+	counter := filepath.Join(t.TempDir(), "successor-counts page faults")
+	if err := os.Link(BuildGo(t, "tests/netns/testdata/successor"), counter); err != nil {
+		t.Fatal(err)
+	}
+	c := New(t, fipsOptions(GoDaemon(t), GoDaemon(t)))
+	startThrough(c.Node(1), "/usr/bin/env", "GODEBUG=fips140=off")
+	startThrough(c.Node(2), "/usr/bin/env", "GODEBUG=fips140=on")
+	c.UpAndFormed(patience)
+	pageFaults := func(n *Node) (count int) {
+		out, _ := n.Try(cfgtool, "--replace", counter)
+		_, reason, _ := strings.Cut(out, "failed: ")
+		if _, err := fmt.Sscanf(reason, "%d page faults", &count); err != nil {
+			t.Fatalf("%s: %v: %s", n.Name, err, out)
+		}
+		return count
+	}
+	off, on := pageFaults(c.Node(1)), pageFaults(c.Node(2))
+	t.Logf("page faults during the pause: %d, and %d in FIPS mode", off, on)
+	if on > 2*off {
+		t.Error("FIPS mode more than doubles them")
+	}
 }
 
 func TestFIPSRefusesHash(t *testing.T) {

@@ -126,6 +126,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	}
 	defer func() { s.lock.Load().release() }()
 	s.guard(lockFile)
+	generator := random() // slow in FIPS mode, so it precedes the pause of a live upgrade
 	var state *handover.State
 	if from != nil {
 		if state, err = from.node(); err == nil {
@@ -146,7 +147,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	barrier := node.NewBarrierFile(cfg.System.StateDir, sys.Logger("VOTEQ"))
 	defer barrier.Wait()
 	s.node, err = node.New(cfg, db, node.Env{
-		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: random(), Store: store,
+		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: generator, Store: store,
 		Diagnosis: &node.Diagnosis{
 			Marker: runMarker(lockFile), Version: version + " (" + source() + ")",
 			Inspect: (&health.Monitor{DB: db, Turns: lp, Offload: s.offload}).Update,
@@ -279,7 +280,8 @@ func (s *server) notify(state string) {
 	}, func() {})
 }
 
-// random returns a generator that differs from process to process.
+// random returns a generator that differs from process to process. In FIPS mode, the first use of crypto/rand
+// collects entropy, which can take 16,000 page faults.
 func random() *rand.Rand {
 	var b [8]byte
 	_, _ = crand.Read(b[:]) // never fails

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,6 +30,10 @@ func main() {
 			os.Exit(4)
 		}
 		return b[0]
+	}
+	if at("counts page faults") {
+		send(fmt.Sprintf("E%d page faults", countPageFaults(line)))
+		time.Sleep(time.Hour)
 	}
 	receive() // the settings
 	switch {
