@@ -127,6 +127,20 @@ func (k *crypt) box(n *host) *envelope.Box {
 	return k.active
 }
 
+// noteAhead records that a host already uses the prepared encryption. Its links then take their packet sizes from it.
+func (h *Handle) noteAhead(n *host) {
+	if n.ahead {
+		return
+	}
+	n.ahead = true
+	for _, l := range n.links {
+		if l != nil {
+			l.configure()
+			h.wake(l)
+		}
+	}
+}
+
 // SwitchCrypto sends with the encryption that Apply has prepared. All nodes have to have prepared it.
 func (h *Handle) SwitchCrypto() {
 	k := &h.crypt
@@ -170,10 +184,10 @@ func (k *crypt) wipe() {
 	*k = crypt{}
 }
 
-// envelope returns the sizes of what is around a packet.
-func (k *crypt) envelope() (e pathmtu.Envelope) {
-	if k.active != nil {
-		e.Salt, e.Block, e.Hash = k.active.Sizes()
+// envelope returns the sizes of what is around a packet to a host.
+func (k *crypt) envelope(n *host) (e pathmtu.Envelope) {
+	if box := k.box(n); box != nil {
+		e.Salt, e.Block, e.Hash = box.Sizes()
 	}
 	return e
 }

@@ -83,10 +83,14 @@ func (l *link) configure() {
 	if scope := uint32(l.local.state.Index); scope != l.addr.Scope {
 		l.addr = net.NewAddr(l.addr.AddrPort, scope)
 	}
-	l.mtu.Set(pathmtu.Settings{
+	set := pathmtu.Settings{
 		IPv6: l.addr.Addr().Is6(), Interface: l.local.state.MTU, Fixed: h.set.MTU, Interval: h.set.MTUInterval,
-		Envelope: h.crypt.envelope(), Watch: time.Duration(len(h.set.Hosts)) * time.Second / watchRate,
-	})
+		Envelope: h.crypt.envelope(l.host), Watch: time.Duration(len(h.set.Hosts)) * time.Second / watchRate,
+	}
+	if set != l.mtu.Settings() {
+		l.settledLength, l.formerLength = 0, 0 // they hold only for one overhead and interface MTU
+	}
+	l.mtu.Set(set)
 	h.routes.stale = true
 }
 

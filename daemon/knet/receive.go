@@ -138,7 +138,9 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 	if l == nil || l.addr.Addr() != from {
 		return errAddress
 	}
-	n.ahead = n.ahead || next
+	if next {
+		h.noteAhead(n)
+	}
 	size := uint64(len(p))
 	switch t {
 	case packet.Ping:
@@ -205,7 +207,9 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 			return errAddress
 		}
 	}
-	n.ahead = n.ahead || next
+	if next {
+		h.noteAhead(n)
+	}
 	if !l.live.Up() && !n.reachable() {
 		switch {
 		case l.live.Answered():

@@ -129,7 +129,7 @@ func (h *Handle) transmit(messages []Message) {
 // numbers of its own: a host sees only one of them.
 func (h *Handle) sendTwice(messages []Message) {
 	r, k := &h.routes, &h.crypt
-	links, size := r.links, r.size
+	links := r.links
 	for _, ahead := range []bool{false, true} {
 		r.links = nil
 		for _, l := range links {
@@ -137,12 +137,10 @@ func (h *Handle) sendTwice(messages []Message) {
 				r.links = append(r.links, l)
 			}
 		}
-		// The new encryption may need more room than the size of fragments has been found out for.
-		r.size = min(size, smallest)
 		h.send(messages)
 		k.active, k.other, k.turned = k.other, k.active, !k.turned
 	}
-	r.links, r.size = links, size
+	r.links = links
 }
 
 func (h *Handle) send(messages []Message) {

@@ -51,6 +51,9 @@ type Search struct {
 	used    bool          `handover:"used"`    // a packet of full size has been sent since
 }
 
+// Settings returns the settings in use.
+func (s *Search) Settings() Settings { return s.set }
+
 // Set changes the settings. What is known of the path stays unless it cannot be true any more.
 func (s *Search) Set(n Settings) {
 	old := s.set
@@ -58,6 +61,10 @@ func (s *Search) Set(n Settings) {
 	switch {
 	case n == old:
 	case n.IPv6 != old.IPv6 || n.Interface != old.Interface || n.Envelope != old.Envelope || n.Fixed != old.Fixed || s.good == 0:
+		if e, h := old.Envelope, s.headers(); e != n.Envelope {
+			// The probe that confirmed good was rounded down to whole cipher blocks, and only its own size is proven.
+			s.good = e.Datagram(e.Payload(s.good-h)+largestHeader) + h
+		}
 		s.good = min(max(s.good, s.safe()), s.top())
 		if old.Interface != n.Interface || old.IPv6 != n.IPv6 {
 			s.good = s.safe()
