@@ -114,18 +114,20 @@ func TestKnetKeyChange(t *testing.T) {
 	// Debug output of libknet would fill its log pipe while a C daemon reloads. Only the reloading thread reads that
 	// pipe, and libknet sleeps and retries for each further line, which can outlast the token timeout.
 	const debugCFG = "logging {\nlogger_subsys {\nsubsys: CFG\ndebug: on\n}\n}\n"
-	c := New(t, Options{Nodes: 3, Transport: Knet, Daemons: mixed(t, 3), Totem: encrypt("aes256", "sha256", oldKey), Tail: debugCFG})
+	// A C node refuses the old key without waiting for the others to switch, so a ping between two of them can be lost.
+	// At the default interval, one lost ping takes a link down. The timeout is the default.
+	const pings = "interface {\nlinknumber: 0\nknet_ping_interval: 100\nknet_ping_timeout: 825\n}\n"
+	c := New(t, Options{
+		Nodes: 3, Transport: Knet, Daemons: mixed(t, 3), Totem: encrypt("aes256", "sha256", oldKey), TotemText: pings, Tail: debugCFG,
+	})
 	ring := c.UpAndFormed(20 * time.Second)
 	recs := c.RecordAll(Load{Size: "64:5000", Rate: 200})
 	for _, next := range [][]KV{encrypt("aes256", "sha256", newKey), encrypt("aes128", "sha1", newKey), encrypt("none", "none", newKey), encrypt("aes256", "sha512", oldKey)} {
-		offsets := make([]int, len(c.Nodes))
-		for i, n := range c.Nodes {
-			offsets[i] = len(n.ReadLog())
-		}
+		offset := len(c.Node(2).ReadLog())
 		c.rewrite(func(o *Options) { o.Totem = next })
-		for i, n := range c.Nodes {
-			n.WaitLog("Crypto reconfiguration phase 2", offsets[i], 10*time.Second)
-		}
+		// libqb drops a line while another thread logs, so only our log is reliable. Our node then refuses the old
+		// key, and messages flow only if the C nodes have switched.
+		c.Node(2).WaitLog("Crypto reconfiguration phase 2", offset, 10*time.Second)
 		for _, r := range recs {
 			r.WaitDelivered(500, 20*time.Second)
 		}
