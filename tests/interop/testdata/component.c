@@ -52,6 +52,17 @@ static void want(const char *what, SaAisErrorT got, SaAisErrorT wanted)
 	exit(1);
 }
 
+/* A response is refused once the service has begun to end the component. That is an error only if no kill follows. */
+static void respond(SaInvocationT invocation)
+{
+	SaAisErrorT error = saAmfResponse(amf, invocation, SA_AIS_OK);
+	unsigned seconds = error == SA_AIS_ERR_INVALID_PARAM ? 2 : 0;
+
+	while (seconds > 0)
+		seconds = sleep(seconds);
+	want("saAmfResponse", error, SA_AIS_OK);
+}
+
 static void set(SaInvocationT invocation, const SaNameT *name, SaAmfHAStateT state, SaAmfCSIDescriptorT *d)
 {
 	SaAmfHAStateT now;
@@ -62,7 +73,7 @@ static void set(SaInvocationT invocation, const SaNameT *name, SaAmfHAStateT sta
 		snprintf(text + strlen(text), sizeof(text) - strlen(text), " %s=%s", d->csiAttr.attr[i].attrName, d->csiAttr.attr[i].attrValue);
 	if (name->length != self.length || memcmp(name->value, self.value, name->length) != 0)
 		say("called %s", name->value);
-	want("saAmfResponse", saAmfResponse(amf, invocation, SA_AIS_OK), SA_AIS_OK);
+	respond(invocation);
 	want("saAmfHAStateGet", saAmfHAStateGet(amf, name, &d->csiName, &now), SA_AIS_OK);
 	want("state", (SaAisErrorT)now, (SaAisErrorT)state);
 	say("%s %s%s", state == SA_AMF_HA_ACTIVE ? "active" : "standby", d->csiName.value, text);
@@ -72,7 +83,7 @@ static void take(SaInvocationT invocation, const SaNameT *name, const SaNameT *p
 {
 	(void)name;
 	(void)flags;
-	want("saAmfResponse", saAmfResponse(amf, invocation, SA_AIS_OK), SA_AIS_OK);
+	respond(invocation);
 	say("no more %s", part->value);
 }
 
@@ -82,13 +93,13 @@ static void check(SaInvocationT invocation, const SaNameT *name, SaAmfHealthchec
 	if (key->keyLen != 5 || memcmp(key->key, "pulse", 5) != 0)
 		say("a strange key");
 	if (!ill)
-		want("saAmfResponse", saAmfResponse(amf, invocation, SA_AIS_OK), SA_AIS_OK);
+		respond(invocation);
 }
 
 static void terminate(SaInvocationT invocation, const SaNameT *name)
 {
 	(void)name;
-	want("saAmfResponse", saAmfResponse(amf, invocation, SA_AIS_OK), SA_AIS_OK);
+	respond(invocation);
 	say("terminated");
 	exit(0);
 }
