@@ -246,7 +246,7 @@ func TestLossyLink(t *testing.T) {
 func TestBlackHole(t *testing.T) {
 	w := newWorld(t, 2, 1, encrypted)
 	w.RunFor(5 * time.Second)
-	w.pass = func(_, _ netip.AddrPort, frame []byte) bool { return len(frame)+28 <= 1200 }
+	w.limitPaths(1200)
 	a, b := w.nodes[0], w.nodes[1]
 	long := strings.Repeat("x", 10000)
 	for range 30 {
@@ -379,12 +379,7 @@ func TestNewKey(t *testing.T) {
 			w.RunFor(50 * time.Millisecond)
 		}
 		for _, step := range []func(*node){
-			func(n *node) {
-				n.set.Crypto = c[1]
-				if err := n.Apply(n.set); err != nil {
-					t.Fatal(err)
-				}
-			},
+			func(n *node) { n.prepare(c[1]) },
 			func(n *node) { n.SwitchCrypto() },
 			func(n *node) { n.FinishCrypto() },
 		} {
@@ -418,12 +413,7 @@ func TestNewKeyLate(t *testing.T) {
 	w := newWorld(t, 3, 1, encrypted)
 	w.RunFor(3 * time.Second)
 	a, late, c := w.nodes[0], w.nodes[1], w.nodes[2]
-	apply := func(n *node) {
-		n.set.Crypto = &Crypto{Cipher: "aes128", Hash: "sha512", Key: testKey}
-		if err := n.Apply(n.set); err != nil {
-			t.Fatal(err)
-		}
-	}
+	apply := func(n *node) { n.prepare(&Crypto{Cipher: "aes128", Hash: "sha512", Key: testKey}) }
 	long := strings.Repeat("x", 5000)
 	apply(a)
 	apply(c)

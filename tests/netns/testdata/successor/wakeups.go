@@ -48,14 +48,12 @@ func receiveDescriptors(line int) (all []int) {
 }
 
 func receiveMessage(line int) (text string, fds []int) {
-	msg, oob := make([]byte, 4096), make([]byte, 4096)
-	n, oobn, _, _, err := unix.Recvmsg(line, msg, oob, 0)
-	check(err)
-	list, err := unix.ParseSocketControlMessage(oob[:oobn])
+	msg, rights := receiveRaw(line)
+	list, err := unix.ParseSocketControlMessage(rights)
 	check(err)
 	fds, err = unix.ParseUnixRights(&list[0])
 	check(err)
-	return string(msg[1:n]), fds
+	return string(msg[1:]), fds
 }
 
 func check(err error) {
