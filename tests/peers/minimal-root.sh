@@ -49,7 +49,9 @@ enter() {
     hostname minimal
     mount --bind "$root" "$root"
     mount --bind -o X-mount.mkdir,ro "$(go env GOROOT)" "$root/usr/local/go"
-    mount --bind -o X-mount.mkdir,ro "$(go env GOMODCACHE)" "$root/go/mod"
+    # The host's downloads serve as a module proxy. The module cache itself starts empty in the account's home, and must
+    # be writable: the go command also unpacks its validated cryptographic module there.
+    mount --bind -o X-mount.mkdir,ro "$(go env GOMODCACHE)/cache/download" "$root/go/proxy"
     mount --bind -o X-mount.mkdir "$state/go-build" "$root/go/build"
     mount --bind -o X-mount.mkdir "$state/artifacts" "$root/artifacts"
     cd "$root"
@@ -64,7 +66,7 @@ enter() {
     # -count=1: a cached test result of one account must not stand in for the other.
     # No exec: this shell stays process 1 and reaps orphans.
     setpriv --reuid "$account" --regid "$account" --init-groups \
-        env -i HOME=$home USER="$account" PATH="$path" GOMODCACHE=/go/mod GOCACHE=/go/build GOPROXY=off GOTOOLCHAIN=local \
+        env -i HOME=$home USER="$account" PATH="$path" GOCACHE=/go/build GOPROXY=file:///go/proxy GOTOOLCHAIN=local \
         GOFLAGS=-count=1 COROSYNC_TEST_ARTIFACTS=/artifacts "$@"
 }
 
