@@ -27,12 +27,6 @@ import (
 	"sync"
 )
 
-// alone are packages that want the machine for themselves, or nearly: two of them at a time. Their clusters mostly wait.
-var alone = []string{"/daemon/cmd/corosync-vqsim", "/tests/netns", "/tests/replication", "/tests/capi", "/tests/interop", "/tests/sim", "/tests/bench", "/tests/packages", "/tests/corosync-lab", "/tests/contracts", "/tests/docs", builds}
-
-// builds is a package that mostly compiles, at the lowest priority. It runs beside the clusters, in the time that they wait.
-const builds = "/tests/platforms"
-
 // event is a line of go test -json.
 type event struct {
 	Action, Package, Test, Output string
@@ -75,16 +69,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "go list:", err)
 		os.Exit(2)
 	}
-	var many, single, beside []string
-	for _, p := range strings.Fields(string(out)) {
-		if !*serial && strings.HasSuffix(p, builds) {
-			beside = append(beside, p)
-		} else if !*short && slices.ContainsFunc(alone, func(s string) bool { return strings.HasSuffix(p, s) }) {
-			single = append(single, p)
-		} else {
-			many = append(many, p)
-		}
-	}
+	many, single, beside := schedule(strings.Fields(string(out)), *short, *serial)
 	args := []string{"test", "-json", "-timeout", *timeout}
 	if *race {
 		args = append(args, "-race")
