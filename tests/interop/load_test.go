@@ -15,6 +15,7 @@ import (
 // back, and judges all groups.
 func TestFullLoad(t *testing.T) {
 	each(t, []mix{"c", "g", "cg", "gcc"}, func(t *testing.T, m mix) {
+		netns.SkipControl(t, m.daemons(t, 3)...)
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
 		loads := []netns.Load{
@@ -80,6 +81,7 @@ func TestComingAndGoing(t *testing.T) {
 func TestLoss(t *testing.T) {
 	netns.Need(t, "nft")
 	each(t, []mix{"c", "g", "cgg", "gcc"}, func(t *testing.T, m mix) {
+		netns.SkipControl(t, m.daemons(t, 3)...)
 		t.Parallel()
 		// The loss must not cost so many tokens in a row that the ring breaks.
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3), TokenMS: 3000,

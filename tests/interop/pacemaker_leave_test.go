@@ -32,6 +32,8 @@ func TestPacemakerLeaves(t *testing.T) {
 		t.Skip("skip: ocf:pacemaker:Dummy is not installed (Debian: pacemaker-resource-agents or resource-agents)")
 	}
 	each(t, []mix{"c", "g", "cg", "gc"}, func(t *testing.T, m mix) {
+		netns.SkipControl(t, m.daemons(t, 3)...)
+		t.Parallel()
 		p := pacemaker{netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)}), t, ""}
 		all := []int{1, 2, 3}
 		procs := map[int]*netns.Proc{}

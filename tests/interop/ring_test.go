@@ -21,6 +21,7 @@ func TestMixedRing(t *testing.T) {
 		mixes = []mix{"c", "ccg", "gcg"}
 	}
 	each(t, mixes, func(t *testing.T, m mix) {
+		netns.SkipControl(t, m.daemons(t, 3)...)
 		t.Parallel()
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.Tour(netns.Load{Rate: 200, Size: "64:4000"})
@@ -41,6 +42,7 @@ func TestMixedTransports(t *testing.T) {
 	} {
 		t.Run(tr.name, func(t *testing.T) {
 			each(t, []mix{"c", "cg", "gc"}, func(t *testing.T, m mix) {
+				netns.SkipControl(t, m.daemons(t, 2)...)
 				t.Parallel()
 				opt := tr.opt
 				opt.Nodes, opt.Daemons = 2, m.daemons(t, 2)
@@ -111,6 +113,7 @@ func TestManyNodes(t *testing.T) {
 				t.Skip("skip: -short")
 			}
 			each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
+				netns.SkipControl(t, m.daemons(t, nodes)...)
 				c := netns.New(t, netns.Options{Nodes: nodes, Daemons: m.daemons(t, nodes), TokenMS: 3000,
 					// With the default coefficient a crash would take a minute to see.
 					Totem: []netns.KV{{Key: "token_coefficient", Value: "0"}}})

@@ -42,6 +42,8 @@ func eachRing(t *testing.T, f func(t *testing.T, daemons []Daemon)) {
 //	        n2 (eth0 down, up)
 func TestInterfaceDown(t *testing.T) {
 	eachRing(t, func(t *testing.T, ds []Daemon) {
+		SkipControl(t, ds...)
+		t.Parallel()
 		c := New(t, Options{Nodes: 3, Daemons: ds})
 		c.UpAndFormed(formTimeout)
 		c.RecordAll(Load{Rate: 200, Size: "64:4000", Again: true})
@@ -282,6 +284,7 @@ func TestTokenReload(t *testing.T) {
 // Each sends in its own size, and all take both.
 func TestFrameSizes(t *testing.T) {
 	eachRing(t, func(t *testing.T, ds []Daemon) {
+		SkipControl(t, ds...)
 		c := New(t, Options{Nodes: 3, Daemons: ds, MTU: 9000, Totem: []KV{{Key: "netmtu", Value: "8900"}}})
 		small := c.Opt
 		small.Totem = []KV{{Key: "netmtu", Value: "1500"}}

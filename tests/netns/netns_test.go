@@ -63,6 +63,7 @@ func TestTwoNodes(t *testing.T) {
 // Three nodes through every way to lose one:  n1, n2, n3 on one switch
 func TestThreeNodes(t *testing.T) {
 	eachDaemon(t, func(t *testing.T, d Daemon) {
+		SkipControl(t, d)
 		c := New(t, Options{Nodes: 3, Daemon: d})
 		c.UpAndFormed(15 * time.Second)
 
@@ -104,7 +105,9 @@ func TestThreeNodes(t *testing.T) {
 func TestHistories(t *testing.T) {
 	for _, tr := range []string{UDPU, UDP, Knet} {
 		t.Run(tr, func(t *testing.T) {
+			t.Parallel()
 			eachDaemon(t, func(t *testing.T, d Daemon) {
+				SkipControl(t, d)
 				t.Parallel()
 				c := New(t, Options{Nodes: 3, Transport: tr, Daemon: d})
 				c.Tour(Load{Rate: 300, Size: "64:4000"})
