@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/corosync-go/corosync/tests/release"
 )
 
 const modulePrefix = "github.com/corosync-go/corosync/"
@@ -54,16 +56,13 @@ func glob(t *testing.T, dir string, patterns ...string) []string {
 	return paths
 }
 
-// With -trimpath, all trees share the build cache for the packages that they have in common.
-var buildEnv = []string{"CGO_ENABLED=0", "MAKEFLAGS=", "GOFLAGS=-buildvcs=false -trimpath"}
-
 // run runs a command in the tree and returns its standard output.
 func (tr *tree) run(t *testing.T, argv ...string) string {
 	t.Helper()
 	var stderr strings.Builder
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Dir, cmd.Stderr = tr.dir, &stderr
-	cmd.Env = append(cmd.Environ(), buildEnv...)
+	cmd.Env = append(cmd.Environ(), release.BuildEnv...)
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, &stderr)
@@ -83,7 +82,7 @@ func (tr *tree) load(t *testing.T) map[string]*packages.Package {
 	roots, err := packages.Load(&packages.Config{
 		Mode:      packages.LoadAllSyntax,
 		Dir:       tr.dir,
-		Env:       append(append(os.Environ(), buildEnv...), "GOOS=linux", "GOARCH=amd64"),
+		Env:       append(append(os.Environ(), release.BuildEnv...), "GOOS=linux", "GOARCH=amd64"),
 		ParseFile: tr.parse,
 	}, "./...")
 	check(t, err)

@@ -19,6 +19,11 @@ const (
 	Latest = "06049e7"
 )
 
+// BuildEnv is added to the environment to build a source tree. The variables of an outer make, and a repository around
+// the tree, must not affect the build. The compiler flags are those of .ci/run: all trees then share the build cache
+// for the packages that they have in common.
+var BuildEnv = []string{"CGO_ENABLED=0", "MAKEFLAGS=", "GOFLAGS=-buildvcs=false -trimpath -gcflags=all=-dwarf=false"}
+
 // Source returns a directory with the files of a commit. It skips the test in a checkout without that commit.
 func Source(t testing.TB, commit string) string {
 	t.Helper()
@@ -77,8 +82,7 @@ func repository(t testing.TB, commit string) string {
 func run(dir string, argv ...string) error {
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Dir = dir
-	// The variables of an outer make, and a repository around the cache, must not affect the build.
-	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "MAKEFLAGS=", "GOFLAGS=-buildvcs=false")
+	cmd.Env = append(cmd.Environ(), BuildEnv...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s: %w\n%s", strings.Join(argv, " "), err, out)
 	}
