@@ -239,10 +239,14 @@ func stateOf(c *netns.Cluster, id int) string {
 // machine, where it ends does not.
 func settle(c *netns.Cluster, ids []int, want string) string {
 	const (
-		poll  = 60 * time.Millisecond
-		still = 10 // times the same
+		still = 3 // times the same
 		bound = 10 * time.Second
 	)
+	poll := 60 * time.Millisecond
+	if want == "" {
+		// Stability is a matter of time, not of samples, and each sample is expensive.
+		poll = 500 * time.Millisecond
+	}
 	last, same := "", 0
 	for deadline := time.Now().Add(bound); time.Now().Before(deadline); time.Sleep(poll) {
 		var b strings.Builder

@@ -71,7 +71,7 @@ func (p pacemaker) monitor(id int) (monitor, error) {
 // coordinator and quorum as given.
 func (p pacemaker) waitOnline(quorum bool, ids ...int) {
 	p.t.Helper()
-	p.Eventually(pacemakerTimeout, func() error {
+	p.EventuallyLogged(pacemakerTimeout, func() error {
 		for _, id := range ids {
 			m, err := p.monitor(id)
 			if err != nil {
@@ -102,7 +102,7 @@ func (p pacemaker) waitOnline(quorum bool, ids ...int) {
 func (p pacemaker) waitStarted(resource string, ok func(id int) bool, ids ...int) int {
 	p.t.Helper()
 	on := 0
-	p.Eventually(pacemakerTimeout, func() error {
+	p.EventuallyLogged(pacemakerTimeout, func() error {
 		on = 0
 		for _, id := range ids {
 			m, err := p.monitor(id)

@@ -32,7 +32,7 @@ func ringOf(t *testing.T, word string) []Daemon {
 func (c *Cluster) linksUp() {
 	c.t.Helper()
 	for _, n := range c.Nodes {
-		c.Eventually(patience, func() error {
+		c.EventuallyLogged(patience, func() error {
 			out, err := n.Try("corosync-cfgtool", "-s")
 			if err != nil || strings.Count(out, ":\tconnected") != c.Opt.Links*(len(c.Nodes)-1) {
 				return fmt.Errorf("%s: links are not up: %v\n%s", n.Name, err, out)

@@ -84,7 +84,7 @@ func (c *Cluster) Eventually(d time.Duration, f func() error) {
 			return
 		}
 		if time.Now().After(deadline) {
-			c.t.Fatalf("%7.3f not within %v: %v", time.Since(c.start).Seconds(), d, err)
+			c.timedOut(d, err)
 		}
 		time.Sleep(pollInterval)
 	}
@@ -102,7 +102,7 @@ func (c *Cluster) WaitRing(d time.Duration, ids ...int) string {
 	want := slices.Clone(ids)
 	slices.Sort(want)
 	var ring string
-	c.Eventually(d, func() error {
+	c.EventuallyLogged(d, func() error {
 		ring = ""
 		for _, id := range want {
 			n := c.Node(id)
@@ -135,7 +135,7 @@ func (c *Cluster) WaitRing(d time.Duration, ids ...int) string {
 // WaitQuorate waits until the nodes, or all, report the given quorum state.
 func (c *Cluster) WaitQuorate(d time.Duration, quorate bool, ids ...int) {
 	c.t.Helper()
-	c.Eventually(d, func() error {
+	c.EventuallyLogged(d, func() error {
 		for _, n := range c.pick(ids) {
 			st, err := n.Status()
 			if err != nil {
