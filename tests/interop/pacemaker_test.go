@@ -169,6 +169,9 @@ func TestPacemaker(t *testing.T) {
 	// Of three: cg is two C and one of ours, gc the other way round.
 	for nodes, mixes := range map[int][]mix{3: {"c", "g", "cg", "gc"}, 5: {"g", "cg"}} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
+			if nodes > 3 && os.Getenv("COROSYNC_LONG_TESTS") == "" {
+				t.Skip("skip: a large cluster; COROSYNC_LONG_TESTS=1 runs it")
+			}
 			each(t, mixes, func(t *testing.T, m mix) {
 				netns.SkipControl(t, m.daemons(t, nodes)...)
 				t.Parallel()

@@ -4,6 +4,7 @@ package interop
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -109,8 +110,8 @@ func TestRollingUpgrade(t *testing.T) {
 func TestManyNodes(t *testing.T) {
 	for _, nodes := range []int{16, 32} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
-			if testing.Short() && nodes > 16 {
-				t.Skip("skip: -short")
+			if nodes > 16 && os.Getenv("COROSYNC_LONG_TESTS") == "" {
+				t.Skip("skip: a large cluster; COROSYNC_LONG_TESTS=1 runs it")
 			}
 			each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
 				netns.SkipControl(t, m.daemons(t, nodes)...)
