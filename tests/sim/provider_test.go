@@ -101,6 +101,7 @@ func failed(v Violation) bool {
 // TestQuorumProvider has a program decide that answers soon. All that votequorum promises with a plain majority holds, but that the
 // decision is there when the synchronisation ends.
 func TestQuorumProvider(t *testing.T) {
+	t.Parallel()
 	seeds := uint64(150)
 	if testing.Short() {
 		seeds = 10
@@ -113,6 +114,7 @@ func TestQuorumProvider(t *testing.T) {
 // TestQuorumProviderFails has programs that crash and hang. Then a majority can be without quorum for a while, but never are there
 // two parts with quorum, nor does a node go on to say that it has one.
 func TestQuorumProviderFails(t *testing.T) {
+	t.Parallel()
 	seeds := uint64(100)
 	if testing.Short() {
 		seeds = 10

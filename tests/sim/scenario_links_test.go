@@ -7,6 +7,7 @@ import (
 
 // Guards a ring with two links against the loss of one: no membership changes, whichever it is and however it fails.
 func TestOneOfTwoLinksIsEnough(t *testing.T) {
+	t.Parallel()
 	for _, mode := range []string{"passive", "active", "rr"} {
 		t.Run(mode, func(t *testing.T) {
 			p := quiet(3)

@@ -21,6 +21,7 @@ func installed(h *host, since int64) (n int) {
 // Guards the service of a cluster in which not all nodes hear each other: rings must not fall apart without end. The nodes agree on
 // who is out, stay with that, and come together when the network is whole.
 func TestPartialNetworksSettle(t *testing.T) {
+	t.Parallel()
 	for _, shape := range []struct {
 		name string
 		most int      // new rings of a node: a second one costs the service a second interruption
@@ -113,6 +114,7 @@ func TestPauseInAPartialNetwork(t *testing.T) {
 // Guards the others when a node comes back that both sides of a missing path hear. It cannot be on both rings, and must not tear them apart
 // in turn until it knows that (simulation, seed 5003644 of partial networks).
 func TestRestartInAPartialNetwork(t *testing.T) {
+	t.Parallel()
 	for away := time.Second; away < 3*time.Second; away += 250 * time.Millisecond {
 		t.Run(away.String(), func(t *testing.T) {
 			scenario(t, quiet(6), func(c *Cluster) {
