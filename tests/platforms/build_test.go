@@ -82,11 +82,14 @@ func install(t *testing.T, a architecture, variables ...string) string {
 
 const prefix = "/opt/corosync"
 
+// withoutDWARF halves the link time. The packages are built with this flag too.
+const withoutDWARF = "LDFLAGS=-w"
+
 // Everything compiles for each architecture, and asks no more of glibc than release 2.28 has.
 func TestCrossCompile(t *testing.T) {
 	for _, a := range architectures {
 		t.Run(a.goarch, func(t *testing.T) {
-			dir := install(t, a) + prefix
+			dir := install(t, a, withoutDWARF) + prefix
 			for _, pattern := range []string{"sbin/*", "bin/*", "lib/libcorosync-go*.so", "lib/*.so.*.*", "lib/corosync/*"} {
 				files, _ := filepath.Glob(filepath.Join(dir, pattern))
 				if len(files) == 0 {

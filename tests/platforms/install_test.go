@@ -37,7 +37,7 @@ func TestPrefix(t *testing.T) {
 	need(t, "make", "gcc", "pkg-config")
 	needNamespace(t)
 	dir := t.TempDir()
-	run(t, "nice", "-n19", "make", "-s", "-C", top, "install", "BUILDDIR="+t.TempDir(), "PREFIX="+dir, "SYSCONFDIR="+dir+"/etc", "LOCALSTATEDIR="+dir+"/var")
+	run(t, "nice", "-n19", "make", "-s", "-C", top, "install", withoutDWARF, "BUILDDIR="+t.TempDir(), "PREFIX="+dir, "SYSCONFDIR="+dir+"/etc", "LOCALSTATEDIR="+dir+"/var")
 	must(t, os.WriteFile(dir+"/client.c", []byte(client), 0o644))
 	// This search path has no file of libqb.
 	flags := run(t, "env", "PKG_CONFIG_PATH=", "PKG_CONFIG_LIBDIR="+dir+"/lib/pkgconfig", "pkg-config", "--cflags", "--libs", "libcpg")
@@ -53,7 +53,7 @@ func TestInstallWithoutLibraries(t *testing.T) {
 	need(t, "make")
 	for _, variables := range [][]string{{"WITH_LIBS=no", "CC=false"}, {"CC=no-such-compiler"}} {
 		dir := t.TempDir()
-		run(t, append([]string{"nice", "-n19", "make", "-s", "-C", top, "install", "BUILDDIR=" + t.TempDir(), "DESTDIR=" + dir}, variables...)...)
+		run(t, append([]string{"nice", "-n19", "make", "-s", "-C", top, "install", withoutDWARF, "BUILDDIR=" + t.TempDir(), "DESTDIR=" + dir}, variables...)...)
 		run(t, dir+"/usr/sbin/corosync", "-v")
 		// Headers and .pc files would shadow those of the distribution's libraries.
 		for _, pattern := range []string{"usr/lib/*.so*", "usr/lib/pkgconfig/*", "usr/include/*", "usr/share/man/man3/*"} {
