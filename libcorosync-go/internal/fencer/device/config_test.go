@@ -68,6 +68,9 @@ func TestParseErrorsQuoteNothing(t *testing.T) {
 		options + "}":                   "line 1: the device section is not closed",
 		options + "password=SECRET:x":   "line 5: the name of an option",
 		options + "action: on":          "the service chooses the action",
+		options + "Action: on":          "the service chooses the action",
+		options + "version: 1":          "success without fencing",
+		options + "help: no":            "success without fencing",
 		options + "debug-file: /SECRET": "would log its credentials",
 		options + "options {":           "unknown section",
 	} {

@@ -137,9 +137,11 @@ func (d *Device) addOption(name, value string) error {
 	if !optionName.MatchString(name) {
 		return errors.New("the name of an option has only letters, digits, - and _")
 	}
-	switch strings.ReplaceAll(name, "-", "_") {
+	switch strings.ToLower(strings.ReplaceAll(name, "-", "_")) {
 	case "action", "option": // the second is an older name
 		return errors.New("the service chooses the action; set action outside the device section")
+	case "help", "version":
+		return errors.New("with help or version, the agent would report success without fencing; SNMP agents have snmp_version")
 	case "verbose", "verbose_level", "debug", "debug_file":
 		return errors.New("debugging options are refused, because the agent would log its credentials")
 	}
