@@ -159,8 +159,10 @@ func TestFencingPreferredNodeDies(t *testing.T) {
 	t.Parallel()
 	f := newFencedCluster(t, 2, serviceSections(false)+fenceSection)
 	n1, n2 := f.Node(1), f.Node(2)
-	f.configure("delay: 1s", labDevice)
+	f.configure("prefer: n3", labDevice)
 	f.startLoad()
+	f.awaitComponents(n2, "fence.conf: prefer names no node of the nodelist")
+	f.configure("delay: 1s", labDevice)
 	f.Partition([]int{1}, []int{2})
 	requests := map[int]powerRequest{}
 	for requests[1].result == nil {

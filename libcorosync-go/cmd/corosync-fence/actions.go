@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"text/tabwriter"
 
 	"github.com/urfave/cli/v2"
@@ -80,12 +79,15 @@ func onNode(method func(*fence.Client, context.Context, uint32) (fence.Node, err
 		if err != nil {
 			return nil, err
 		}
-		word := c.Args().First()
-		i := slices.IndexFunc(nodes, func(n fence.Node) bool { return device.Names(word, ipcmsg.NamedNode{ID: n.ID, Name: n.Name}) })
-		if i < 0 {
-			return nil, fmt.Errorf("%q: %w", word, fence.ErrUnknownNode)
+		var named []ipcmsg.NamedNode
+		for _, n := range nodes {
+			named = append(named, ipcmsg.NamedNode{ID: n.ID, Name: n.Name})
 		}
-		node, err := method(client, c.Context, nodes[i].ID)
+		target, err := device.Resolve(c.Args().First(), named)
+		if err != nil {
+			return nil, fmt.Errorf("%q %w", c.Args().First(), err)
+		}
+		node, err := method(client, c.Context, target.ID)
 		return []fence.Node{node}, err
 	}
 }

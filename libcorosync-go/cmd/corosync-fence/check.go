@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/urfave/cli/v2"
 
@@ -29,7 +28,7 @@ func check(c *cli.Context) error {
 		fmt.Println("Fencing is delegated to Pacemaker, so its devices apply.")
 		return nil
 	}
-	nodes, err := nodelist(c.Context)
+	ring, err := absences(c.Context)
 	if err != nil {
 		return err
 	}
@@ -38,22 +37,12 @@ func check(c *cli.Context) error {
 		failures++
 		fmt.Println(tool.Printable(text))
 	}
-	listed := func(word string) bool {
-		return slices.ContainsFunc(nodes, func(n ipcmsg.NamedNode) bool { return device.Names(word, n) })
-	}
-	if config.Prefer != "" && !listed(config.Prefer) {
-		fail("prefer names no node of the nodelist")
-	}
-	for _, d := range config.Devices {
-		if !listed(d.Node) {
-			fail(d.String() + " names no node of the nodelist")
-		}
+	nodes := fencing.Nodelist(ring)
+	for _, problem := range config.Mismatches(nodes) {
+		fail(problem)
 	}
 	for _, n := range nodes {
-		devices, err := config.DevicesOf(n)
-		if err != nil {
-			fail(err.Error())
-		}
+		devices, _ := config.DevicesOf(n, nodes) // the error is one of the mismatches
 		for _, d := range devices {
 			if err := d.Run(c.Context, "monitor", n); err != nil {
 				fail(fmt.Sprintf("%s: %v", fencing.Name(n), err))
@@ -80,15 +69,11 @@ func checkEnabled(ctx context.Context) error {
 	return err
 }
 
-func nodelist(ctx context.Context) ([]ipcmsg.NamedNode, error) {
+func absences(ctx context.Context) (ipcmsg.Absences, error) {
 	daemon, err := fencing.DialDaemon(ctx)
 	if err != nil {
-		return nil, err
+		return ipcmsg.Absences{}, err
 	}
 	defer func() { _ = daemon.Close() }()
-	ring, err := daemon.Absences(ctx)
-	for _, a := range ring.Absent {
-		ring.Members = append(ring.Members, a.NamedNode)
-	}
-	return ring.Members, err
+	return daemon.Absences(ctx)
 }

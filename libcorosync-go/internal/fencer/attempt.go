@@ -58,7 +58,7 @@ func (a attempt) fence(ctx context.Context) (string, error) {
 		}
 		return "Pacemaker", config.Delegate(ctx, a.target, a.since)
 	}
-	devices, err := config.DevicesOf(a.target)
+	devices, err := config.DevicesOf(a.target, fencing.Nodelist(a.ring))
 	if err != nil {
 		return "", err
 	}
@@ -82,12 +82,8 @@ func yields(config device.Config, ring ipcmsg.Absences) bool {
 	if len(ring.Members) > len(ring.Absent) {
 		return false
 	}
-	names := func(n ipcmsg.NamedNode) bool { return device.Names(config.Prefer, n) }
-	switch {
-	case slices.ContainsFunc(ring.Members, names):
-		return false
-	case slices.ContainsFunc(ring.Absent, func(a ipcmsg.Absence) bool { return names(a.NamedNode) }):
-		return true
+	if preferred, err := device.Resolve(config.Prefer, fencing.Nodelist(ring)); err == nil {
+		return !slices.Contains(ring.Members, preferred)
 	}
 	return len(ring.Members) == 0 || ring.Absent[0].ID < ring.Members[0].ID // both are sorted
 }

@@ -84,6 +84,10 @@ func (x *executor) step(ctx context.Context) bool {
 	ring, err := x.daemon.Absences(ctx)
 	if err != nil {
 		problems = append(problems, err.Error())
+	} else if len(config.Devices) > 0 { // a node without any may be waiting for Pacemaker to start
+		if mismatches := config.Mismatches(fencing.Nodelist(ring)); mismatches != nil && !config.Delegates() {
+			problems = append(problems, mismatches[0]+"; run corosync-fence check")
+		}
 	}
 	for _, e := range o.entries {
 		i := slices.IndexFunc(ring.Absent, e.Record.Key.Covers)

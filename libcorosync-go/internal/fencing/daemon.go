@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
@@ -37,6 +38,15 @@ func (d Daemon) Absences(ctx context.Context) (a ipcmsg.Absences, err error) {
 		err = errors.New("fencing needs a nodelist in corosync.conf")
 	}
 	return a, err
+}
+
+// Nodelist returns the members of a ring, followed by the absent nodes.
+func Nodelist(ring ipcmsg.Absences) []ipcmsg.NamedNode {
+	nodes := slices.Clone(ring.Members)
+	for _, a := range ring.Absent {
+		nodes = append(nodes, a.NamedNode)
+	}
+	return nodes
 }
 
 // Record adds a result to the incident history.

@@ -7,12 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"syscall"
 	"time"
-
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
-	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ConfigFile is read for each attempt, so a change needs no reload.
@@ -80,22 +76,4 @@ func readPrivate(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s must be a regular file of root with mode 0600, but has owner %d and mode %v", path, owner, info.Mode())
 	}
 	return io.ReadAll(f)
-}
-
-// Names reports whether a word is the name or the ID of a node.
-func Names(word string, n ipcmsg.NamedNode) bool {
-	return word != "" && word == n.Name || word == strconv.FormatUint(uint64(n.ID), 10)
-}
-
-// DevicesOf returns the devices of a node in the order of the file. It is an error if there are none.
-func (c Config) DevicesOf(n ipcmsg.NamedNode) (devices []Device, err error) {
-	for _, d := range c.Devices {
-		if Names(d.Node, n) {
-			devices = append(devices, d)
-		}
-	}
-	if len(devices) == 0 {
-		err = fmt.Errorf("%s has no device for %s", ConfigFile, fencing.Name(n))
-	}
-	return devices, err
 }

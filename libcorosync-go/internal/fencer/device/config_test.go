@@ -41,10 +41,10 @@ func TestParse(t *testing.T) {
 		{Node: "b", Agent: "fence_one", Timeout: time.Minute, line: 4, options: []option{{"password", "a:b # {"}}},
 		{Node: "2", Agent: "/opt/two", Timeout: 5 * time.Second, Retries: 1, line: 16},
 	}
-	if got, err := c.DevicesOf(target); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := c.DevicesOf(target, confusable[:3]); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%#v, %v", got, err)
 	}
-	if _, err := c.DevicesOf(ipcmsg.NamedNode{ID: 3}); err == nil || !strings.Contains(err.Error(), "no device for node 3") {
+	if _, err := c.DevicesOf(ipcmsg.NamedNode{ID: 3}, confusable[:3]); err == nil || !strings.Contains(err.Error(), "no device for node 3") {
 		t.Errorf("without a device: %v", err)
 	}
 }
