@@ -41,6 +41,10 @@ func TestFencingWithStandardAgent(t *testing.T) {
 	if power, err := os.ReadFile(outlet); err != nil || string(power) != "off" {
 		t.Errorf("the outlet is %q (%v)", power, err)
 	}
+	// The device of n1 has the same outlet, which is wrong.
+	if out, err := f.tool(n1, "check"); netns.ExitCode(err) != 1 || strings.Count(out, "this running node is off") != 1 {
+		t.Errorf("check: %v: %s", err, out)
+	}
 	f.awaitProgress(n1)
 	f.boot(n2)
 	f.awaitHealth()

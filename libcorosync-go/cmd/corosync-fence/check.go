@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
@@ -15,7 +16,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
-// check compares the file with the nodelist, and runs the action "monitor" of each device.
+// check compares the file with the nodelist, and tests each device.
 func check(c *cli.Context) error {
 	config, err := device.Load(device.ConfigFile)
 	if err != nil {
@@ -44,7 +45,7 @@ func check(c *cli.Context) error {
 	for _, n := range nodes {
 		devices, _ := config.DevicesOf(n, nodes) // the error is one of the mismatches
 		for _, d := range devices {
-			if err := d.Run(c.Context, "monitor", n); err != nil {
+			if err := d.Check(c.Context, config.Action, n, slices.Contains(ring.Members, n)); err != nil {
 				fail(fmt.Sprintf("%s: %v", fencing.Name(n), err))
 			} else {
 				fmt.Println(tool.Printable(fmt.Sprintf("%s: %v: ok", fencing.Name(n), d)))

@@ -37,7 +37,7 @@ func (d Device) Run(ctx context.Context, action string, target ipcmsg.NamedNode)
 }
 
 // execute runs a program in its own process group, which it kills when ctx ends or the time is up.
-// The output consists of whole lines, because a part of a credential could not be recognized.
+// The output of a failure consists of whole lines, because a part of a credential could not be recognized.
 func execute(ctx context.Context, timeout time.Duration, input, program string, args ...string) (output string, err error) {
 	if program, err = find(program); err != nil {
 		return "", err
@@ -55,7 +55,7 @@ func execute(ctx context.Context, timeout time.Duration, input, program string, 
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second // a descendant may keep the pipes open
 	if err = cmd.Run(); err == nil || errors.Is(err, exec.ErrWaitDelay) {
-		return "", nil
+		return out.data.String(), nil
 	}
 	if output = out.data.String(); limited.Err() != nil || out.data.Len() == maxOutput {
 		output = output[:strings.LastIndexByte(output, '\n')+1]

@@ -68,14 +68,17 @@ func TestMissingAgent(t *testing.T) {
 	}
 }
 
+func needStandardAgents(t *testing.T) {
+	for _, agent := range []string{"fence_dummy", "fence_brocade"} {
+		if _, err := find(agent); err != nil {
+			t.Skipf("skip: %v (Debian: fence-agents)", err)
+		}
+	}
+}
+
 func TestStandardAgent(t *testing.T) {
-	if _, err := find("fence_dummy"); err != nil {
-		t.Skipf("skip: %v (Debian: fence-agents)", err)
-	}
-	outlet := filepath.Join(t.TempDir(), "outlet")
-	if err := os.WriteFile(outlet, []byte("on"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	needStandardAgents(t)
+	outlet := writeFile(t, "outlet", "on")
 	d := Device{Agent: "fence_dummy", Timeout: time.Minute, options: []option{{"status_file", outlet}}}
 	if err := d.Run(t.Context(), "off", target); err != nil {
 		t.Fatal(err)
