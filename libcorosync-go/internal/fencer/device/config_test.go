@@ -49,12 +49,32 @@ func TestParse(t *testing.T) {
 	}
 }
 
+func TestParseFilesAsTyped(t *testing.T) {
+	const plain = "# comment\nprefer: a\ndelay: 5s\ndevice {\nnode: a\nagent: x\noptions {\npassword: \"p #q\"\n}\n}\n"
+	want := defaults()
+	want.Prefer, want.Delay = "a", 5*time.Second
+	want.Devices = []Device{{Node: "a", Agent: "x", Timeout: time.Minute, Retries: 1, line: 4, options: []option{{"password", `"p #q"`}}}}
+	for name, text := range map[string]string{
+		"plain":           plain,
+		"byte-order mark": "\ufeff" + plain,
+		"CR LF":           strings.ReplaceAll(plain, "\n", "\r\n"),
+		"CR":              strings.ReplaceAll(plain, "\n", "\r"),
+		"comments":        strings.NewReplacer("a\n", "a # rack 1\n", "s\n", "s\t#\n", "{\n", "{ # to: do\n", "}\n", "} # end: {\n").Replace(plain),
+		"quotes":          strings.NewReplacer(": a\n", ": \"a\" # name\n", "5s", `"5s"`, ": x", `: "x"`).Replace(plain),
+	} {
+		if got, err := parse(text); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %#v, %v", name, got, err)
+		}
+	}
+}
+
 func TestParseErrorsQuoteNothing(t *testing.T) {
 	const options = "device {\nnode: a\nagent: x\noptions {\n"
 	for text, want := range map[string]string{
 		"SECRET":                        "line 1: expected",
 		"SECRET: SECRET":                "line 1: unknown key",
 		"SECRET {":                      "line 1: unknown section",
+		"\xff\xfe#\x00\n\x00":           "UTF-16",
 		"}":                             "no section is open",
 		"\naction: SECRET":              "line 2: action must be one of",
 		"delay: 10":                     "with a unit",

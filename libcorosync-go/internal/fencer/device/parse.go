@@ -18,6 +18,14 @@ const (
 	inOptions
 )
 
+const byteOrderMark = "\ufeff"
+
+var (
+	toLineFeeds     = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+	trailingComment = regexp.MustCompile(`\s+#.*`)
+	quoted          = regexp.MustCompile(`^"(.*)"$`)
+)
+
 // parser reads the syntax of corosync.conf. Any line may hold a password, so errors quote none.
 type parser struct {
 	Config
@@ -27,8 +35,11 @@ type parser struct {
 }
 
 func parse(text string) (Config, error) {
+	if strings.Contains(text, "\x00") {
+		return Config{}, errors.New("the file has NUL bytes, as in UTF-16; convert it with: iconv -f UTF-16 -t UTF-8")
+	}
 	p := parser{Config: defaults()}
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(toLineFeeds.Replace(strings.TrimPrefix(text, byteOrderMark))) {
 		p.line++
 		if err := p.statement(strings.TrimSpace(line)); err != nil {
 			return Config{}, fmt.Errorf("line %d: %w", p.line, err)
@@ -43,6 +54,9 @@ func parse(text string) (Config, error) {
 func (p *parser) device() *Device { return &p.Devices[len(p.Devices)-1] }
 
 func (p *parser) statement(line string) error {
+	if p.depth != inOptions || strings.HasPrefix(line, "}") { // a password may contain "#"
+		line = trailingComment.ReplaceAllString(line, "")
+	}
 	key, value, isSetting := strings.Cut(line, ":")
 	section, isSection := strings.CutSuffix(line, "{")
 	switch {
@@ -80,11 +94,11 @@ func (p *parser) set(key, value string) error {
 		return errors.New("the key is repeated")
 	}
 	p.given[p.depth] = append(p.given[p.depth], key)
-	switch p.depth {
+	switch plain := quoted.ReplaceAllString(value, "$1"); p.depth {
 	case atTop:
-		return p.setGlobal(key, value)
+		return p.setGlobal(key, plain)
 	case inDevice:
-		return p.device().set(key, value)
+		return p.device().set(key, plain)
 	}
 	return p.device().addOption(key, value)
 }
