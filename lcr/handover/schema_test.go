@@ -79,8 +79,10 @@ func TestSchemaOfRelease(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skip: compiles the release, which -short has no time for")
 	}
-	released, _ := extract(t, release.Source(t, release.Latest), product...)
-	if changes := incompatible(released, pinnedSchema(t)); changes != nil {
-		t.Errorf("%s is incompatible with release %s:\n%s", schemaFile, release.Latest, strings.Join(changes, ""))
+	for _, commit := range release.LiveUpgradable() {
+		released, _ := extract(t, release.Source(t, commit), product...)
+		if changes := incompatible(released, pinnedSchema(t)); changes != nil {
+			t.Errorf("%s is incompatible with release %s:\n%s", schemaFile, commit, strings.Join(changes, ""))
+		}
 	}
 }

@@ -45,7 +45,7 @@ func TestBreaksAreDetected(t *testing.T) {
 	}
 	eachSurface(t, broken, func(t *testing.T, s surface, entries []string) {
 		var report string
-		for _, commit := range []string{release.First, release.Latest} {
+		for _, commit := range release.All() {
 			changes := s.compare(t, broken, readEntries(t, s.baseline(commit)), entries)
 			report += strings.Join(without(changes, s.knownBreaks(t, commit)), "\n") + "\n"
 		}

@@ -74,7 +74,7 @@ func without(list, other []string) []string {
 func releases(t *testing.T) []string {
 	dirs, err := os.ReadDir(baselines)
 	check(t, err)
-	commits := []string{release.First, release.Latest} // a deleted baseline must not pass
+	commits := release.All() // a deleted baseline must not pass
 	for _, d := range dirs {
 		if !slices.Contains(commits, d.Name()) {
 			commits = append(commits, d.Name())
@@ -130,8 +130,8 @@ func TestBaselines(t *testing.T) {
 	}
 	for _, commit := range releases(t) {
 		t.Run(commit, func(t *testing.T) {
-			if commit == release.First && os.Getenv("COROSYNC_LONG_TESTS") == "" {
-				t.Skip("skip: rebuilding the first release needs COROSYNC_LONG_TESTS=1")
+			if commit != release.Latest && os.Getenv("COROSYNC_LONG_TESTS") == "" {
+				t.Skip("skip: rebuilding an older release needs COROSYNC_LONG_TESTS=1")
 			}
 			tr := &tree{dir: release.Source(t, commit), released: true}
 			eachSurface(t, tr, func(t *testing.T, s surface, entries []string) {

@@ -57,7 +57,7 @@ func TestQueuesInC(t *testing.T) {
 // Acknowledged receive is refused on all nodes while one runs the last release, and works once that is replaced.
 func TestAcknowledgeBesideRelease(t *testing.T) {
 	if role() == "" {
-		old := release.Program(t, release.Latest, runner)
+		old := release.Program(t, release.Second, runner)
 		c := newCluster(t, 2)
 		c.Node(1).Exec(c.cfgtool, "--load", "openais_msg", old)
 		c.Node(2).Exec(c.cfgtool, "--load", "openais_msg", netns.BuildGo(t, runner))

@@ -15,7 +15,7 @@ import (
 // TestStateFilesOfReleases starts this tree on the ring id, ev_tracking and blackbox files that each release wrote, and then the
 // release on the files that this tree wrote.
 func TestStateFilesOfReleases(t *testing.T) {
-	for _, commit := range []string{release.First, release.Latest} {
+	for _, commit := range release.All() {
 		t.Run(commit, func(t *testing.T) {
 			const blackboxTool = "libcorosync-go/cmd/corosync-blackbox"
 			released := netns.Daemon{Name: "go", Path: release.Program(t, commit, "daemon/cmd/corosync")}

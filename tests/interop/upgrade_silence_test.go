@@ -20,7 +20,7 @@ func TestSilenceTimeoutBesideRelease(t *testing.T) {
 		t.Skip("skip: it depends on timing; COROSYNC_LONG_TESTS=1 runs it")
 	}
 	netns.Need(t, "corosync", "corosync-quorumtool")
-	released := func(pkg string) string { return release.Program(t, release.Latest, pkg) }
+	released := func(pkg string) string { return release.Program(t, release.Second, pkg) }
 	current := func(pkg string) string { return netns.BuildGo(t, pkg) }
 	dir := t.TempDir()
 	installPrograms(t, dir, current) // compiles them before the cluster runs

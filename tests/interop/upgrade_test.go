@@ -72,7 +72,7 @@ func printsTimes(c *netns.Cluster, p *netns.Proc, text string, times int) {
 	})
 }
 
-// TestUpgradeFromRelease upgrades a running cluster from the release to this tree, back, and forward again. The clients are those of
+// TestUpgradeFromRelease upgrades a running cluster from each release to this tree, back, and forward again. The clients are those of
 // the release and of the distribution, and stay connected throughout.
 //
 //	n1, n2: corosync, corosync-qdevice, services, clients
@@ -87,19 +87,27 @@ func TestUpgradeFromRelease(t *testing.T) {
 	encrypted := []netns.KV{
 		{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 128)},
 	}
-	rings := []netns.Options{{Transport: netns.Knet, Links: 2, Totem: encrypted}, {Transport: netns.UDPU}}
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
-		rings = append(rings, netns.Options{Transport: netns.UDP}) // has the same hand-over code as udpu
-	}
-	for _, opt := range rings {
-		t.Run(opt.Transport, func(t *testing.T) { upgradeFromRelease(t, opt) })
+	rings := []netns.Options{{Transport: netns.Knet, Links: 2, Totem: encrypted}, {Transport: netns.UDPU}, {Transport: netns.UDP}}
+	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
+	for _, commit := range release.LiveUpgradable() {
+		for _, opt := range rings {
+			libraries := commit
+			if !long { // udp has the same hand-over code as udpu, and each set of C libraries takes long to build
+				if opt.Transport == netns.UDP || opt.Transport == netns.UDPU && commit != release.Latest {
+					continue
+				}
+				libraries = release.Second
+			}
+			t.Run(commit+"/"+opt.Transport, func(t *testing.T) {
+				upgradeFromRelease(t, commit, filepath.Join(release.Installed(t, libraries), "usr/lib"), opt)
+			})
+		}
 	}
 }
 
-func upgradeFromRelease(t *testing.T, opt netns.Options) {
-	released := func(pkg string) string { return release.Program(t, release.Latest, pkg) }
+func upgradeFromRelease(t *testing.T, commit, libraries string, opt netns.Options) {
+	released := func(pkg string) string { return release.Program(t, commit, pkg) }
 	current := func(pkg string) string { return netns.BuildGo(t, pkg) }
-	libraries := filepath.Join(release.Installed(t, release.Latest), "usr/lib")
 	saf, counter := released("tests/safclient"), released("libcorosync-go/ckpt/example/counter")
 	kvClient := released("libcorosync-go/component/example/kv")
 	dir := t.TempDir()

@@ -294,7 +294,7 @@ func TestTokensIncreaseAcrossRestartOfAllNodes(t *testing.T) {
 // Holders keep their locks through a rollback to the release without leases and the upgrade from it, and are protected again.
 func TestLeaseAcrossReplacement(t *testing.T) {
 	longLeaseTest(t)
-	released := release.Program(t, release.Latest, runnerPackage)
+	released := release.Program(t, release.Second, runnerPackage)
 	l := newLeaseLab(t)
 	l.startLocks()
 	l.await("go-lock", 1, "limited=true")

@@ -20,7 +20,7 @@ type operator struct {
 
 func releasedDaemonPath(t *testing.T) string {
 	t.Helper()
-	return release.Program(t, release.Latest, "daemon/cmd/corosync")
+	return release.Program(t, release.Second, "daemon/cmd/corosync")
 }
 
 func newOperator(t *testing.T, nodes int, daemon string) operator {

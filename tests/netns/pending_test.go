@@ -87,13 +87,13 @@ func TestServiceUpgradePending(t *testing.T) {
 	t.Run("release", func(t *testing.T) {
 		defer func(parent testing.TB) { o.t = parent }(o.t)
 		o.t = t
-		cfgtool := release.Program(t, release.Latest, "libcorosync-go/cmd/corosync-cfgtool")
+		cfgtool := release.Program(t, release.Second, "libcorosync-go/cmd/corosync-cfgtool")
 		o.install("/bin/false", installed)
 		for range 3 { // this tool does not wait for services
 			o.expect(0, "done: process", cfgtool, "--replace")
 		}
 		o.waitPending(1, "kv", "status 1")
-		o.install(release.Program(t, release.Latest, kvPackage), installed)
+		o.install(release.Program(t, release.Second, kvPackage), installed)
 		o.expect(0, "done: process", cfgtool, "--replace", releasedDaemonPath(t))
 		o.waitPending(1, "", "")
 		o.expect(0, "blue", kv, "get", "colour")

@@ -147,7 +147,7 @@ func TestFailedTransferKeepsClients(t *testing.T) {
 
 // The release can receive clients without the capability, but would drop them in the next replacement.
 func TestReleasedServiceWithoutCapability(t *testing.T) {
-	released := release.Program(t, release.Latest, runnerPackage)
+	released := release.Program(t, release.Second, runnerPackage)
 	l := newServiceLab(t)
 	progress := l.useServices()
 	l.install(released)

@@ -9,7 +9,7 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-// releaseVersion is the package version of release.Latest.
+// releaseVersion is the package version of release.Second.
 const releaseVersion = "3.2.0+go20261224.083958"
 
 // releasePackages returns the dist directory of `make package` for a released commit. It is cached beside the base systems.
@@ -32,10 +32,10 @@ nice make package; rm -rf "$2.new"; mv dist "$2.new"; mv "$2.new" "$2"`, t.TempD
 	return dist
 }
 
-// offerRelease adds the repository of the latest release to apt's sources.
+// offerRelease adds the repository of release.Second to apt's sources.
 func offerRelease(s *system) {
 	s.t.Helper()
-	s.put("/srv/release", releasePackages(s.t, release.Latest)+"/apt")
+	s.put("/srv/release", releasePackages(s.t, release.Second)+"/apt")
 	s.run("echo 'deb [trusted=yes] file:/srv/release/apt stable main' >/etc/apt/sources.list.d/release.list")
 	update(s, "release.list")
 }

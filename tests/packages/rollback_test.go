@@ -43,7 +43,7 @@ func TestAptRollback(t *testing.T) {
 
 func TestDnfRollback(t *testing.T) {
 	s := rpmSystem(t)
-	s.put("/srv/release", releasePackages(t, release.Latest)+"/dnf")
+	s.put("/srv/release", releasePackages(t, release.Second)+"/dnf")
 	s.run(dnfRepository("ours", "dnf/main") + dnfRepository("ours-release", "release/dnf/main"))
 	expect(s, s.run("dnf upgrade -y corosync && dnf install -y corosync-plugin"), "no live upgrade")
 	resource(s)

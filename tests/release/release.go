@@ -16,8 +16,15 @@ import (
 // The released commits.
 const (
 	First  = "5f50e60"
-	Latest = "06049e7"
+	Second = "06049e7"
+	Latest = "1bd4f04"
 )
+
+// All returns the releases, oldest first.
+func All() []string { return []string{First, Second, Latest} }
+
+// LiveUpgradable returns the releases that support live upgrades and replicated services, oldest first.
+func LiveUpgradable() []string { return All()[1:] }
 
 // BuildEnv is added to the environment to build a source tree. The variables of an outer make, and a repository around
 // the tree, must not affect the build. The compiler flags are those of .ci/run: all trees then share the build cache

@@ -57,7 +57,7 @@ func TestFencingRollback(t *testing.T) {
 	t.Parallel()
 	var released []string
 	for _, pkg := range []string{daemonPackage, pluginPackage} {
-		released = append(released, release.Program(t, release.Latest, pkg))
+		released = append(released, release.Program(t, release.Second, pkg))
 	}
 	f := newFencedCluster(t, 3, serviceSections(false))
 	f.configure("", labDevice)

@@ -29,7 +29,7 @@ type records struct {
 }
 
 func startRecords(t *testing.T, c *netns.Cluster) *records {
-	r := &records{t: t, cluster: c, kv: release.Program(t, release.Latest, kvPackage), client: netns.BuildGo(t, clientPackage)}
+	r := &records{t: t, cluster: c, kv: release.Program(t, release.Second, kvPackage), client: netns.BuildGo(t, clientPackage)}
 	c.Node(1).Exec(r.client, "drain", queueName)
 	ctx, cancel := context.WithCancel(t.Context())
 	var writer sync.WaitGroup

@@ -19,13 +19,22 @@ const kvPackage = "libcorosync-go/component/example/kv"
 // upgradedServices maps each service to its executable.
 var upgradedServices = map[string]string{register.Service: "corosync-plugin", "openais_msg": "corosync-plugin", "kv": "kv"}
 
-// TestRollingUpgrade upgrades three nodes from the latest release under writes, one at a time, and then rolls one back.
+// TestRollingUpgrade upgrades three nodes from each release under writes, one at a time, and then rolls one back.
 func TestRollingUpgrade(t *testing.T) {
-	t.Run("restart", func(t *testing.T) {
+	for _, commit := range release.LiveUpgradable() {
+		rollingUpgrades(t, commit)
+	}
+}
+
+func rollingUpgrades(t *testing.T, commit string) {
+	t.Run(commit+"/restart", func(t *testing.T) {
+		if commit != release.Second {
+			skipUnlessLong(t) // the protocol is the same, and TestStoredDataOfRelease covers the files
+		}
 		t.Parallel()
-		rollingUpgrade(t, restartNode)
+		rollingUpgrade(t, commit, restartNode)
 	})
-	t.Run("live", func(t *testing.T) {
+	t.Run(commit+"/live", func(t *testing.T) {
 		if os.Getenv("COROSYNC_LONG_TESTS") == "" {
 			t.Skip("skip: COROSYNC_LONG_TESTS is not set; tests/interop has a shorter live upgrade")
 		}
@@ -35,14 +44,18 @@ func TestRollingUpgrade(t *testing.T) {
 			}
 		}
 		t.Parallel()
-		rollingUpgrade(t, replaceNode)
+		rollingUpgrade(t, commit, replaceNode)
 	})
 }
 
-func rollingUpgrade(t *testing.T, activate func(*netns.Cluster, *netns.Node)) {
+func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *netns.Node)) {
+	mixedProtocol := "protocol 2"
+	if commit == release.Second {
+		mixedProtocol = "protocol 1"
+	}
 	var released, current []string
 	for _, pkg := range []string{daemonPackage, pluginPackage, cfgtoolPackage, kvPackage} {
-		released, current = append(released, release.Program(t, release.Latest, pkg)), append(current, netns.BuildGo(t, pkg))
+		released, current = append(released, release.Program(t, commit, pkg)), append(current, netns.BuildGo(t, pkg))
 	}
 	opt := netns.Options{Nodes: 3, TokenMS: 3000}
 	for range opt.Nodes {
@@ -75,7 +88,7 @@ func rollingUpgrade(t *testing.T, activate func(*netns.Cluster, *netns.Node)) {
 	must(t, registers.AwaitProgress(recoveryTimeout))
 	records.awaitProgress()
 	for i, n := range c.Nodes {
-		awaitStatus(c, c.Nodes[:i], "protocol 1")
+		awaitStatus(c, c.Nodes[:i], mixedProtocol)
 		step(n, current)
 	}
 	awaitStatus(c, c.Nodes, "protocol 2")
@@ -84,7 +97,7 @@ func rollingUpgrade(t *testing.T, activate func(*netns.Cluster, *netns.Node)) {
 
 	t.Log("rolling back node 1")
 	step(c.Node(1), released)
-	awaitStatus(c, c.Nodes[1:], "protocol 1")
+	awaitStatus(c, c.Nodes[1:], mixedProtocol)
 	records.stop()
 	records.checkStore()
 	records.checkQueue(c.Node(1))
