@@ -25,6 +25,9 @@ var (
 	upgradedServices = []string{"clm", "ckpt", "evt", "lck", "msg", "tmr"}
 )
 
+// listExecutables omits the first process of the daemon, which only stays behind for a supervisor.
+const listExecutables = `for p in /proc/[0-9]*; do grep -qx corosync-parent $p/comm || readlink $p/exe; done`
+
 // installPrograms replaces the programs in dir the way a package manager does: by renaming new files over them.
 func installPrograms(t *testing.T, dir string, build func(pkg string) string) {
 	t.Helper()
@@ -177,7 +180,7 @@ func upgradeFromRelease(t *testing.T, commit, libraries string, opt netns.Option
 		for _, n := range nodes {
 			t.Logf("step %d, %s: %s", step+1, n.Name, n.Exec(cfgtool, "--replace"))
 			c.Eventually(formTimeout, func() error {
-				if out, _ := n.Try("sh", "-c", "readlink /proc/[0-9]*/exe"); strings.Contains(out, "(deleted)") || !strings.Contains(out, dir) {
+				if out, _ := n.Try("sh", "-c", listExecutables); strings.Contains(out, "(deleted)") || !strings.Contains(out, dir) {
 					return fmt.Errorf("%s still runs replaced programs:\n%s", n.Name, out)
 				}
 				return nil
