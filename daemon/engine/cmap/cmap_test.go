@@ -412,6 +412,16 @@ func TestHandleBounds(t *testing.T) {
 	c.check("iterators", c.handle(ipcmsg.CmapKeyRequest{ID: ipcmsg.CmapReqIterInit}.Append(nil)).Error, cserr.NoMemory)
 }
 
+func TestLeakedIterators(t *testing.T) {
+	c := connect(t, newNode(t))
+	inUse := c.iterate("x")
+	for range maxHandles + 10 {
+		c.rest(c.iterate("x"))
+	}
+	_, err := c.next(inUse)
+	c.check("the iterator in use", err, cserr.NoSections)
+}
+
 // The daemon writes its log as root, so who is not root cannot say where.
 func TestLogfileIsForRoot(t *testing.T) {
 	n := newNode(t)

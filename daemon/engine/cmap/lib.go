@@ -186,6 +186,20 @@ type iterator struct {
 	// keys is the rest of the statistics map, listed at the first step: keys that go away meanwhile are passed over.
 	keys   []string `handover:"keys"`
 	listed bool     `handover:"listed"`
+	ended  bool     `handover:"ended,optional"`
+}
+
+// reclaimIterator frees the oldest iterator that has reached its end, and reports whether there was one. corosync-qdevice
+// leaks one whenever it reads its heuristics, and upstream has no limit.
+func (cl *client) reclaimIterator() bool {
+	var oldest uint64
+	for h, it := range cl.iterators {
+		if it.ended && (oldest == 0 || h < oldest) {
+			oldest = h
+		}
+	}
+	delete(cl.iterators, oldest)
+	return oldest != 0
 }
 
 func (e *Engine) iterInit(c service.Conn, req []byte) {
@@ -195,7 +209,7 @@ func (e *Engine) iterInit(c service.Conn, req []byte) {
 	case err != nil:
 		e.replyHandle(c, ipcmsg.CmapResIterInit, cserr.InvalidParam, 0)
 		return
-	case len(cl.iterators) >= maxHandles:
+	case len(cl.iterators) >= maxHandles && !cl.reclaimIterator():
 		e.replyHandle(c, ipcmsg.CmapResIterInit, cserr.NoMemory, 0)
 		return
 	}
@@ -237,7 +251,7 @@ func (e *Engine) iterNext(c service.Conn, req []byte) {
 			Error: cserr.OK, Key: []byte(key), ValueLen: uint64(len(v.Data)), Type: uint8(v.Type),
 		}
 	} else {
-		res.Error = cserr.NoSections
+		res.Error, it.ended = cserr.NoSections, true
 	}
 	e.scratch = res.Append(e.scratch[:0])
 	c.Reply(e.scratch)
