@@ -106,7 +106,7 @@ func (s *Server) freeMemory() {
 
 // held is the memory of the events that wait for the client.
 func (c *conn) held() int {
-	n := c.out.held
+	n := c.out.held()
 	if c.coro != nil {
 		n += c.coro.unfinished()
 	}

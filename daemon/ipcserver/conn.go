@@ -4,11 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"time"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -39,14 +37,12 @@ type conn struct {
 	queueing  bool  `handover:"-"`     // in Server.queued
 	later     bool  `handover:"later"` // the request shown last stays in the ring
 
-	out      queue       `handover:"out"`
-	reader   *loop.Watch `handover:"-"` // while out is in use
+	out      queue       `handover:"-"`
+	saved    savedQueue  `handover:"out"` // out, during a hand-over
+	reader   *loop.Watch `handover:"-"`   // while out is in use
 	readerFD int         `handover:"-"`
 
-	throttled bool          `handover:"throttled"` // out is long: no requests
-	oneMore   bool          `handover:"oneMore"`   // out is long, but one request may pass
-	progress  clock.Instant `handover:"progress"`  // while throttled: when the client was last seen to read, or let go on
-	patience  time.Duration `handover:"patience"`  // while throttled: how long it may read nothing
+	throttle throttle `handover:",inline"`
 
 	lastAsked uint64 `handover:"lastAsked"` // Server.asked at the last request
 
@@ -118,13 +114,7 @@ func (c *conn) ready(events uint32) {
 func (c *conn) serve() {
 	c.later = false
 	limit := max(c.e.batch, 1)
-	if c.oneMore {
-		limit = 1
-	}
 	n, err := c.link.ReadRequests(limit, c.handle)
-	if c.oneMore && n > 0 {
-		c.throttle()
-	}
 	if n > 0 {
 		if n > 1 || c.lastAsked == c.server.asked {
 			c.server.pipelining = true
@@ -157,7 +147,10 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 	if c.isClosing {
 		return qbipc.Stop
 	}
-	if c.coro != nil && c.throttled && c.tooMuch(req) {
+	metered := c.out.count > 0 && len(req) >= 4 && c.isMulticast(req)
+	if metered && c.coro != nil && c.throttle.active { // over libqb the flow control word stops the client
+		c.overload++
+		c.Reply(tryAgain)
 		return qbipc.Stop
 	}
 	c.unanswered++
@@ -172,6 +165,10 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 	case service.Overload:
 		c.overload++
 		return qbipc.Stop
+	}
+	if metered {
+		c.throttle.multicast(c.server.cfg.Loop.Now(), len(req), &c.out, c.server.cfg.MaxQueueBytes)
+		c.updateFlow()
 	}
 	return qbipc.Next
 }
@@ -238,18 +235,9 @@ func (c *conn) event(parts [][]byte, wake bool) {
 
 func (c *conn) enqueue(parts [][]byte) {
 	s := c.server
-	size := lengthBytes
-	for _, p := range parts {
-		size += len(p)
-	}
-	if c.out.bytes+size > s.cfg.MaxQueueBytes {
+	if c.out.push(parts); c.out.bytes > s.cfg.MaxQueueBytes {
 		c.overrun("the per-client queue limit is exceeded")
 		return
-	}
-	c.out.push(parts)
-	if c.out.bytes >= throttleBytes && !c.throttled && !c.oneMore {
-		c.patience = throttleFirst
-		c.throttle()
 	}
 	if !c.queueing {
 		c.queueing = true
@@ -260,45 +248,19 @@ func (c *conn) enqueue(parts [][]byte) {
 	s.freeMemory()
 }
 
-// tooMuch refuses a multicast of a client that reads less than it sends: over libqb the flow control word says so before.
-func (c *conn) tooMuch(req []byte) bool {
+// isMulticast reports whether the throttle applies to a request.
+func (c *conn) isMulticast(req []byte) bool {
 	fn := binary.NativeEndian.Uint32(req)
-	if fn >= uint32(len(c.e.s.Lib)) || !c.e.s.Lib[fn].Bulk {
-		return false
-	}
-	c.overload++
-	c.Reply(tryAgain)
-	return true
+	return fn < uint32(len(c.e.s.Lib)) && c.e.s.Lib[fn].Bulk
 }
 
 // tryAgain is a bare header with that error.
 var tryAgain = ipcmsg.AppendResponse(nil, 0, cserr.TryAgain)
 
-// throttle holds up the requests of a client whose events pile up.
-func (c *conn) throttle() {
-	c.throttled, c.oneMore = true, false
-	c.progress = c.server.cfg.Loop.Now()
-	c.updateFlow()
-}
-
-// relieve ends the throttling of a client that has caught up. A client that does not read at all may send one more request.
-// read says that it has read something.
-func (c *conn) relieve(read bool) {
-	if !c.throttled && !c.oneMore {
-		return
-	}
-	now := c.server.cfg.Loop.Now()
-	switch {
-	case c.out.bytes <= throttleBytes/2:
-		c.throttled, c.oneMore = false, false
-		c.updateFlow()
-		c.server.retry = true
-	case read:
-		c.progress = now
-		c.patience = throttleFirst
-	case c.throttled && now.Sub(c.progress) >= c.patience:
-		c.patience = min(2*c.patience, throttleLast)
-		c.throttled, c.oneMore = false, true
+// relieve reports to the throttle that the client has read n events, and resumes its requests if that ends the throttle.
+func (c *conn) relieve(n int) {
+	was := c.throttle.active
+	if c.throttle.drained(c.server.cfg.Loop.Now(), n, &c.out); was && !c.throttle.active {
 		c.updateFlow()
 		c.server.retry = true
 	}
@@ -339,7 +301,7 @@ func (c *conn) unwatchReader() {
 // drain moves waiting events into the ring.
 func (c *conn) drain() (n int, empty bool) {
 	for c.out.count > 0 {
-		err := c.link.Event(c.out.front())
+		err := c.link.Event(c.out.front()...)
 		if isTemporary(err) {
 			break
 		}
@@ -393,7 +355,7 @@ func (c *conn) flush() {
 // updateFlow sets the word that the client reads before it sends: that of its service, or what its own queue makes of it.
 func (c *conn) updateFlow() {
 	word := c.e.word
-	if word == service.FlowOpen && c.throttled {
+	if word == service.FlowOpen && c.throttle.active {
 		word = service.FlowOffBulk
 	}
 	if c.word == word || c.isClosing || c.coro != nil {

@@ -138,15 +138,16 @@ func TestCoroipcGates(t *testing.T) {
 	}
 }
 
-// TestCoroipcThrottle: a client that does not read is told to try again, and gets on as soon as it reads.
+// TestCoroipcThrottle: a client near its queue limit is told to try again, and gets on as soon as it reads.
 func TestCoroipcThrottle(t *testing.T) {
 	w := newCoroWorld(t, Config{})
 	c, err := w.dialCoro(cpg3x)
 	if err != nil {
 		t.Fatal(err)
 	}
-	const n = throttleBytes / 20 // of 28 bytes in the queue each
+	const n = throttleBytes / 20
 	ask(t, c, 1, n)
+	w.do(func() { w.server.cfg.MaxQueueBytes = w.server.queuedBytes() })
 	refused := 0
 	for refused == 0 {
 		if h, _ := ipcmsg.ParseResponseHeader(ask(t, c, 2, 1)); h.Error == cserr.TryAgain {

@@ -13,8 +13,8 @@
 // sent. Until then the ring fills up, and the client's library reports TRY_AGAIN. Nothing is lost. Mostly the flow control
 // word in the ring has said so before.
 //
-// Events wait in order when the client does not read. A client that floods a group and reads too slowly may not send until it
-// has caught up. If others fill its queue up to [Config].MaxQueueBytes, it is disconnected, counted and logged. Otherwise it
+// Events wait in order when the client does not read, and it may keep sending. A client that sends faster than it reads is
+// slowed down (throttle.go). If its queue exceeds [Config].MaxQueueBytes, it is disconnected, counted and logged. Otherwise it
 // would take the memory of the node. Nobody else loses anything. In the C daemon that queue has no limit.
 //
 // # Who takes too much

@@ -51,6 +51,10 @@ func (s *Server) Hand(st *handover.State) {
 			return
 		}
 	}
+	if c := s.excessiveBacklog(); st.Saving() && c != nil {
+		st.Later(fmt.Sprintf("client %s (pid %d) has %d MiB of unread events", c.procname, c.creds.PID, c.out.plain>>20))
+		return
+	}
 	for _, v := range []struct {
 		name string
 		p    any
@@ -110,7 +114,9 @@ func (s *Server) Clients(l *service.Loaded) []service.Conn {
 func (c *conn) save(st *handover.State) {
 	name := c.e.s.Short
 	st.Value("service", &name)
+	c.saved = c.out.save()
 	st.Value("connection", c)
+	c.saved = savedQueue{}
 	var fds []int
 	var err error
 	old := c.coro != nil
@@ -153,10 +159,11 @@ func (s *Server) restore(st *handover.State) {
 	var old bool
 	st.Value("service", &name)
 	st.Value("coroipc", &old)
-	c := &conn{server: s}
+	c := &conn{server: s, out: queue{pool: &s.blocks}}
 	st.Value("connection", c)
 	st.Require(c.id <= s.nextID, "connection id %d has not been assigned", c.id)
-	st.Require(c.out.wellFormed(), "the event queue of client %q does not match its counters", c.procname)
+	st.Require(c.out.restore(c.saved), "the event queue of client %q does not match its counters", c.procname)
+	c.saved = savedQueue{}
 	var fds []int
 	files(st, &fds)
 	if st.Err() != nil {
@@ -194,7 +201,6 @@ func (s *Server) restore(st *handover.State) {
 	s.conns = append(s.conns, c)
 	s.take(c.usage)
 	s.active++
-	c.out.resume(&s.blocks)
 	if c.out.count > 0 {
 		c.queueing = true
 		s.queued = append(s.queued, c)
@@ -237,22 +243,4 @@ func (s *Server) endpointOf(name string) *endpoint {
 		}
 	}
 	return nil
-}
-
-// wellFormed reports whether the counters of a restored queue agree with its blocks.
-func (q *queue) wellFormed() bool {
-	size := -q.head
-	for _, b := range q.blocks {
-		size += len(b)
-	}
-	return size == q.bytes && (q.count == 0) == (size == 0)
-}
-
-// resume counts the memory of a queue that was restored.
-func (q *queue) resume(p *pool) {
-	q.pool, q.held = p, 0
-	for _, b := range q.blocks {
-		q.held += cap(b)
-	}
-	p.used += q.held
 }

@@ -22,13 +22,6 @@ const (
 	DefaultMaxQueueBytes = 512 << 20
 	// DefaultMaxTotalBytes bounds the memory of all waiting events. An admitted user may have many clients that do not read.
 	DefaultMaxTotalBytes = 1 << 30
-	// A client with throttleBytes of waiting events gets no more requests through until half of them are read. So one that
-	// sends faster than it reads is slowed down, and its queue stays short.
-	throttleBytes = 1 << 20
-	// A client may send until it is stopped, and read only then. It must not be stuck for ever. So a client that reads
-	// nothing may send one more request after throttleFirst, and then ever later, up to throttleLast.
-	throttleFirst = 20 * time.Millisecond
-	throttleLast  = 640 * time.Millisecond
 	// maxPending bounds the clients in their handshake.
 	maxPending = 256
 	// pendingTimeout is how long a handshake may take. The protocol has no limit.
@@ -303,7 +296,7 @@ func (s *Server) flushQueues(backOff bool) {
 		}
 		n, empty := c.drain()
 		moved = moved || n > 0
-		c.relieve(n > 0)
+		c.relieve(n)
 		if empty {
 			c.queueing = false
 			c.unwatchReader()

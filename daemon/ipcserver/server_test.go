@@ -377,46 +377,32 @@ func TestPipelining(t *testing.T) {
 	}
 }
 
-// A client whose events pile up is slowed down, but not stuck.
+// A client near its queue limit may not multicast until it has read.
 func TestThrottle(t *testing.T) {
 	w := newWorld(t, Config{})
+	w.do(func() { w.svc.Lib[0].Bulk = true })
 	c := w.dial()
-	pad := make([]byte, 1000)
-	const n = 2 * throttleBytes / 1000
-	if err := c.Send(1, [][]byte{message(1, n), pad}); err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	if _, err := c.Receive(ctx, nil); err != nil {
-		t.Fatal(err)
-	}
-	var conn *conn
-	// It is held up, or has been for throttleFirst and may send one more: which of the two depends on when one looks.
-	throttled := func() bool {
-		conn = w.server.conns[0]
-		return conn.oneMore || conn.throttled && conn.word == service.FlowOffBulk
-	}
-	w.eventually("throttled", throttled)
-	// The client reads nothing, and yet its requests are handled.
-	for i := range uint32(5) {
-		if got := call(t, c, 0, i); got != i {
-			t.Fatalf("answer %d to request %d", got, i)
+	const n = throttleBytes / 20
+	call(t, c, 1, n)
+	call(t, c, 0, 1)
+	w.do(func() {
+		if w.server.conns[0].word != service.FlowOpen {
+			t.Error("throttled far below the limit")
 		}
-	}
-	if got := call(t, c, 1, 1); got != 1 {
-		t.Fatal(got)
-	}
-	w.eventually("throttled again", throttled)
-	for i := range n + 1 {
+		w.server.cfg.MaxQueueBytes = w.server.queuedBytes()
+	})
+	call(t, c, 0, 2)
+	w.eventually("throttled", func() bool { return w.server.conns[0].word == service.FlowOffBulk })
+	for i := range n {
 		if _, err := c.Event(context.Background(), 5*time.Second); err != nil {
 			t.Fatalf("event %d: %v", i, err)
 		}
 		c.ReleaseEvent()
 	}
-	w.eventually("open", func() bool {
-		return !conn.throttled && !conn.oneMore && conn.word == service.FlowOpen && !conn.paused
-	})
+	if err := c.Send(2, [][]byte{message(2, 1)}); err != nil {
+		t.Fatal(err)
+	}
+	w.eventually("served", func() bool { return len(w.got) == 1 })
 }
 
 func TestCloseByEngineAndShut(t *testing.T) {
@@ -455,37 +441,5 @@ func TestLibInitRefuses(t *testing.T) {
 	w.eventually("tried", func() bool { return w.inits == 1 && len(w.server.conns) == 0 })
 	if w.exits != 0 {
 		t.Error("exit hook of a refused client")
-	}
-}
-
-func TestQueue(t *testing.T) {
-	size := func(n uint32) int {
-		if n%50 == 7 {
-			return blockBytes + int(n)
-		}
-		return int(n) % 30000
-	}
-	q := queue{pool: &pool{}}
-	next, want := uint32(0), uint32(0)
-	for round := range 200 {
-		for range round % 17 {
-			q.push([][]byte{message(1, next), make([]byte, size(next))})
-			next++
-		}
-		for q.count > round%5 {
-			b := q.front()
-			if v := binary.NativeEndian.Uint32(b[4:]); v != want || len(b) != 24+size(want) {
-				t.Fatalf("got %d (%d bytes), want %d", v, len(b), want)
-			}
-			want++
-			q.pop()
-		}
-	}
-	for q.count > 0 {
-		q.pop()
-		want++
-	}
-	if want != next || q.bytes != 0 || len(q.blocks) != 0 {
-		t.Errorf("%d of %d, %d bytes left", want, next, q.bytes)
 	}
 }

@@ -64,7 +64,7 @@ type LibFunc struct {
 	// NoReply marks the one request without an answer (cpg mcast): a refusal is silent. A connection whose protocol
 	// answers every request gets one all the same, see Acknowledges.
 	NoReply bool
-	// Bulk says that the request carries a piece of a multicast. A client must not send these while events for it pile up.
+	// Bulk says that the request carries a piece of a multicast. A client must not send these while it is throttled.
 	// Over libqb the flow control word tells it so. Over coroipc the request is refused.
 	Bulk bool
 	// Call handles the request. req is the whole message with its header. The client may write to this memory at any time, so

@@ -203,7 +203,7 @@ EXPORT int cman_end_recv_data(cman_handle_t handle)
 	return 0;
 }
 
-/* send_as_visitor discards what the group sends meanwhile: the daemon refuses the multicasts of a client that does not read. */
+/* send_as_visitor discards what the group sends meanwhile: the daemon would have to queue it. */
 static int send_as_visitor(cpg_handle_t visitor, const struct iovec message[2])
 {
 	return RETRY((cpg_dispatch(visitor, CS_DISPATCH_ALL), cpg_mcast_joined(visitor, CPG_TYPE_AGREED, message, 2)));

@@ -273,23 +273,16 @@ static void mode_unread(void)
 {
 	static char data[3 * 1024 * 1024];
 	struct iovec v = { data, sizeof(data) };
-	uint64_t end;
 	int n = 0;
 	cs_error_t e;
 
 	OK(try_open());
 	OK(cpg_join(cpg, &group));
 	OK(cpg_dispatch(cpg, CS_DISPATCH_ONE));
-	/* Unhindered, a part of the time is enough for more. One message passes now and then. */
-	for (end = now_ns() + 2000000000u; now_ns() < end && n < 100;) {
-		e = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &v, 1);
-		if (e == CS_OK)
-			n++;
-		else if (e != CS_ERR_TRY_AGAIN)
-			DIE("%d after %d messages", e, n);
-	}
-	if (n >= 100)
-		DIE("%d messages and no end", n);
+	while ((e = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &v, 1)) == CS_OK)
+		n++;
+	if (e != CS_ERR_TRY_AGAIN)
+		DIE("%d after %d messages", e, n);
 	while (got < n)
 		OK(cpg_dispatch(cpg, CS_DISPATCH_ONE));
 	while ((e = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &v, 1)) == CS_ERR_TRY_AGAIN)
