@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/tests/bench/internal/report"
+	"github.com/corosync-go/corosync/tests/internal/report"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
