@@ -102,7 +102,7 @@ var pure = []string{
 	"libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"daemon/totem/internal/detector", "daemon/knet/internal/relay",
-	"tests/history",
+	"tests/history", "tests/internal/faults",
 }
 
 var impure = []string{"os", "net", "syscall", "sync", "sync/atomic", "context", "log", "os/exec", "io/ioutil", "crypto/rand", "golang.org/x/sys/unix"}

@@ -1,0 +1,129 @@
+//go:build linux
+
+package inject
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/vishvananda/netlink"
+
+	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// Cluster is the cluster of a scenario. The machine of a clone follows the members in Nodes.
+type Cluster struct {
+	*netns.Cluster
+	scenario faults.Scenario
+	active   atomic.Bool // the wires apply their faults
+}
+
+// New builds the cluster of a scenario, with daemon on all nodes except its CNodes. No daemon runs yet.
+func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
+	t.Helper()
+	opt := netns.Options{Listed: s.Nodes, Transport: s.Transport, TokenMS: int(s.Token.Milliseconds())}
+	opt.Daemons = slices.Repeat([]netns.Daemon{daemon}, s.Nodes)
+	for _, id := range s.CNodes {
+		opt.Daemons[id-1] = netns.CDaemon()
+	}
+	for _, f := range s.Faults {
+		if f.Kind == faults.Clone {
+			opt.Daemons = append(opt.Daemons, opt.Daemons[f.Node-1])
+		}
+	}
+	opt.Nodes = len(opt.Daemons)
+	if s.Transport == netns.Knet {
+		opt.Totem = []netns.KV{
+			{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 128)},
+			// The default, which the harness shortens: path MTU discovery suffers from loss too.
+			{Key: "knet_pmtud_interval", Value: "30"},
+		}
+	}
+	c := &Cluster{Cluster: netns.New(t, opt), scenario: s}
+	for _, n := range c.Members() {
+		inbound, outbound := newShaper(s, n.ID, faults.Inbound), newShaper(s, n.ID, faults.Outbound)
+		if len(inbound.stages)+len(outbound.stages) > 0 {
+			c.insertWire(n, inbound, outbound)
+		}
+	}
+	return c
+}
+
+// Members returns the nodes of the nodelist.
+func (c *Cluster) Members() []*netns.Node { return c.Nodes[:c.scenario.Nodes] }
+
+// StartFaults applies the scenario's faults until stop is called or the test ends.
+func (c *Cluster) StartFaults() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	stop = func() {
+		c.active.Store(false)
+		cancel()
+		running.Wait()
+	}
+	c.T().Cleanup(stop)
+	undoAtStop := func(undo func()) {
+		running.Go(func() {
+			<-ctx.Done()
+			undo()
+		})
+	}
+	c.active.Store(true)
+	spare := c.Nodes[c.scenario.Nodes:]
+	for _, f := range c.scenario.Faults {
+		switch f.Kind {
+		case faults.Flap:
+			down, up := c.carrierSwitch(c.Node(f.Node))
+			running.Go(func() { alternate(ctx, f, down, up) })
+		case faults.SlowCPU:
+			daemon := c.Node(f.Node).Proc()
+			running.Go(func() { alternate(ctx, f, daemon.Stop, daemon.Continue) })
+		case faults.HungDisk:
+			undoAtStop(c.hangDisk(c.Node(f.Node)))
+		case faults.Clone:
+			undoAtStop(c.startClone(spare[0], c.Node(f.Node), f.SameAddress))
+			spare = spare[1:]
+		}
+	}
+	return stop
+}
+
+func (c *Cluster) carrierSwitch(n *netns.Node) (down, up func()) {
+	port, err := netlink.LinkByIndex(n.Link("eth0").Attrs().ParentIndex)
+	c.must(err)
+	check := func(err error) {
+		if err != nil {
+			c.T().Errorf("link of %s: %v", n.Name, err)
+		}
+	}
+	return func() { check(netlink.LinkSetDown(port)) }, func() { check(netlink.LinkSetUp(port)) }
+}
+
+// alternate follows the period of a fault without drift, and ends with a call of up.
+func alternate(ctx context.Context, f faults.Fault, down, up func()) {
+	sleepUntil := func(t time.Time) {
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Until(t)):
+		}
+	}
+	for start := time.Now(); ctx.Err() == nil; start = start.Add(f.Period) {
+		down()
+		sleepUntil(start.Add(f.Down))
+		up()
+		sleepUntil(start.Add(f.Period))
+	}
+}
+
+func (c *Cluster) must(err error) {
+	c.T().Helper()
+	if err != nil {
+		c.T().Fatal(err)
+	}
+}
