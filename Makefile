@@ -38,7 +38,7 @@ DURATION    ?= 10m
 LDFLAGS     ?=
 SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE SAFE
 # Each step is the arguments of one make.
-LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak 'bench PAGE=' microbench test-vm
+LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak compare 'bench PAGE=' microbench test-vm
 
 # That file begins with targets of its own.
 .DEFAULT_GOAL := all
@@ -47,7 +47,7 @@ include libcorosync-go/shim/libs.mk
 export CGO_ENABLED ?= 0
 export SEEDS SEED FIRST LOG
 
-.PHONY: all build modules compat compat-baseline check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos soak netns interop bench lint pkgconfig install demo package clean help
+.PHONY: all build modules compat compat-baseline check test test-long test-slow test-vm race fuzz sim sim-modes sim-mutants chaos soak compare netns interop bench lint pkgconfig install demo package clean help
 
 all: build
 
@@ -86,7 +86,7 @@ test: modules ## go vet and all tests; ends with a list of skipped tests and the
 	$(GO) vet ./...
 	$(GO) run ./tests/runtests
 
-test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, soak, bench, microbench, test-vm
+test-long: ## everything that CI skips, for hours: test-slow, sim-modes, sim-mutants, fuzz, chaos on all transports, soak, compare, bench, microbench, test-vm
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
 
@@ -120,6 +120,12 @@ chaos: ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h
 
 soak: ## replicated services under overlapping faults, checked for linearizability: five clusters in parallel for DURATION, SEED=x to repeat
 	COROSYNC_SOAK=$(DURATION) $(GO) test -count=1 -timeout 0 -parallel 5 -v -run 'TestLinearizable$$' ./tests/replication
+
+# Without a package argument, go test prints each result as it arrives.
+compare: ## lasting faults on real clusters; lists where corosync-go is worse than the C daemon: SEEDS=n scenarios from seed FIRST, or SEED=x,y (JOBS=n at once; ROUNDS=n repeats; PUBLISH=1: write docs/comparison.md)
+	COROSYNC_TEST_ARTIFACTS='$(abspath $(or $(COROSYNC_TEST_ARTIFACTS),$(BUILDDIR)/compare))' \
+	  $(GO) test -C tests/compare -count=1 -timeout 0 $(if $(V),-v) -run '^TestCompare$$' -seeds $(or $(SEEDS),100) -first $(or $(FIRST),1) -seed '$(SEED)' \
+	  $(if $(JOBS),-jobs $(JOBS)) $(if $(ROUNDS),-rounds $(ROUNDS)) $(if $(PUBLISH),-page '$(abspath docs/comparison.md)')
 
 sim-mutants: ## mutation testing: the simulation must detect each injected bug; lists the survivors (MUTANTS=name,name: only those)
 	MUTANTS="$(or $(MUTANTS),all)" $(GO) test -count=1 -timeout 0 -v -run 'TestMutants$$|TestCodeMutants$$' ./tests/sim

@@ -9,7 +9,7 @@ import (
 // end. The simulation is last: it has no real-time timeouts, and uses every core that is free.
 var clusterPackages = []string{
 	"/tests/interop", "/tests/netns", "/tests/packages", "/tests/capi", "/tests/replication", "/tests/contracts",
-	"/tests/corosync-lab", "/tests/docs", "/daemon/cmd/corosync-vqsim", "/tests/bench", buildPackage, "/tests/sim",
+	"/tests/corosync-lab", "/tests/docs", "/daemon/cmd/corosync-vqsim", "/tests/bench", "/tests/compare", buildPackage, "/tests/sim",
 }
 
 // buildPackage mostly compiles, at the lowest priority. It uses the CPU time in which the cluster tests wait.

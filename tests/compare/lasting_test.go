@@ -1,0 +1,155 @@
+//go:build linux
+
+package compare
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/netns"
+)
+
+// readmitTimeout is how long a node may stay out after its fault has ended.
+const readmitTimeout = 3 * time.Minute
+
+func long(t *testing.T) {
+	t.Helper()
+	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
+		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
+	}
+	t.Parallel()
+}
+
+// onKnet is a scenario with the default timeouts.
+func onKnet(nodes, size int, duration time.Duration, f faults.Fault) faults.Scenario {
+	return faults.Scenario{Nodes: nodes, Transport: netns.Knet, Token: 3 * time.Second, Duration: duration,
+		Traffic: faults.Steady(size), Faults: []faults.Fault{f}}
+}
+
+func loss(node, percent int, direction faults.Direction) faults.Fault {
+	return faults.Fault{Kind: faults.Loss, Node: node, Percent: percent, Direction: direction}
+}
+
+func flap(node int, down, period time.Duration) faults.Fault {
+	return faults.Fault{Kind: faults.Flap, Node: node, Down: down, Period: period}
+}
+
+// checkAvailable demands that the healthy nodes stay together and keep delivering, and that the faulty node returns
+// afterwards. The time stalled is limited to a tenth of five minutes in shorter runs too, because most of it is spent
+// before the first quarantine.
+func checkAvailable(t *testing.T, s faults.Scenario) {
+	const stalledLimit = 30 * time.Second
+	r := start(t, s, netns.GoDaemon(t))
+	o := r.measure()
+	t.Logf("%v: %v", s, o)
+	if len(o.losses()) > 0 || o.Longest > s.StallLimit() || o.Stalled >= stalledLimit {
+		t.Fatalf("want no loss of quorum or healthy members, no gap above %v, and less than %v stalled", s.StallLimit(), stalledLimit)
+	}
+	ended := time.Now()
+	r.waitComplete(readmitTimeout)
+	t.Logf("the ring is complete %.0f s after the fault", time.Since(ended).Seconds())
+}
+
+func TestLastingLoss(t *testing.T) {
+	long(t)
+	checkAvailable(t, onKnet(3, 3000, 90*time.Second, loss(3, 50, faults.Both)))
+}
+
+func TestLastingFlapping(t *testing.T) {
+	long(t)
+	checkAvailable(t, onKnet(4, 200, 88*time.Second, flap(1, 6*time.Second, 8*time.Second)))
+}
+
+// A message of 60 kB is more than 40 datagrams, which hardly ever all arrive.
+func TestLastingLossOfFragments(t *testing.T) {
+	long(t)
+	checkAvailable(t, onKnet(3, 60_000, 90*time.Second, loss(3, 10, faults.Both)))
+}
+
+// The round trip to one node rises to 66 ms under a running ring. The window, not the CPU, then limits throughput.
+func TestLastingDelay(t *testing.T) {
+	long(t)
+	s := onKnet(3, 100, 0, faults.Fault{Kind: faults.Delay, Node: 3, Delay: 33 * time.Millisecond})
+	s.Traffic.Interval, s.Traffic.Burst = time.Second, faults.Batch{Count: math.MaxInt32, Size: 4000}
+	runs := []*run{start(t, s, netns.CDaemon()), start(t, s, netns.GoDaemon(t))}
+	for _, r := range runs {
+		r.StartFaults()
+	}
+	time.Sleep(2 * time.Second)
+	var last [2]event
+	var best [2]float64
+	for i, r := range runs {
+		last[i] = r.latest(1)["delivered"]
+		r.burst(1)
+	}
+	for range 3 {
+		time.Sleep(5 * time.Second)
+		for i, r := range runs {
+			if now := r.latest(1)["delivered"]; now.at > last[i].at {
+				best[i] = max(best[i], float64(now.value-last[i].value)/(now.at-last[i].at).Seconds())
+				last[i] = now
+			}
+		}
+	}
+	t.Logf("messages a second: C %.0f, Go %.0f", best[0], best[1])
+	if best[0] == 0 || best[1] < 0.7*best[0] {
+		t.Error("want at least 70 % of the C daemon's throughput")
+	}
+}
+
+// Samples of the range that the simulator sweeps.
+func TestLastingFiveMinutes(t *testing.T) {
+	long(t)
+	for _, row := range []struct {
+		nodes, size int
+		fault       faults.Fault
+	}{
+		{3, 100_000, loss(1, 1, faults.Both)},
+		{5, 100_000, loss(3, 5, faults.Inbound)},
+		{3, 200, loss(2, 15, faults.Both)},
+		{5, 10_000, loss(1, 30, faults.Outbound)},
+		{3, 60_000, loss(3, 60, faults.Inbound)},
+		{5, 200, loss(5, 90, faults.Both)},
+		{3, 3000, flap(1, 500*time.Millisecond, time.Second)},
+		{5, 200, flap(2, 2*time.Second, 5*time.Second)},
+		{3, 100_000, flap(3, 15*time.Second, 20*time.Second)},
+		{5, 3000, flap(1, 30*time.Second, time.Minute)},
+	} {
+		name := fmt.Sprint("loss-", row.fault.Percent)
+		if row.fault.Kind == faults.Flap {
+			name = fmt.Sprint("flap-", row.fault.Period.Seconds())
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			checkAvailable(t, onKnet(row.nodes, row.size, 5*time.Minute, row.fault))
+		})
+	}
+}
+
+// Where no eviction can help, the C daemon sets the limit.
+func TestLastingWithoutHealthyMajority(t *testing.T) {
+	long(t)
+	for name, s := range map[string]faults.Scenario{
+		"two-nodes-loss": onKnet(2, 3000, time.Minute, loss(2, 30, faults.Both)),
+		"two-nodes-flap": onKnet(2, 200, time.Minute, flap(2, 6*time.Second, 8*time.Second)),
+		"all-lose-5":     onKnet(3, 60_000, time.Minute, loss(faults.AllNodes, 5, faults.Both)),
+		"all-lose-20":    onKnet(5, 200, time.Minute, loss(faults.AllNodes, 20, faults.Both)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := compare(t, s, defaultRounds, newLogDir(t))
+			t.Log(c)
+			if c.verdict() == worse {
+				t.Fatalf("worse than the C daemon: %q; logs are in %s", c.worse(), c.logs)
+			}
+			_ = os.RemoveAll(c.logs)
+			if !c.complete {
+				t.Skip("skip: a run did not finish")
+			}
+		})
+	}
+}
