@@ -20,6 +20,9 @@ import (
 // kill the messenger as well.
 const Name = "totem-guardian"
 
+// lockEnv passes the path of the pid file. As an argument, it would make "pkill -f corosync" match.
+const lockEnv = "TOTEM_GUARDIAN_LOCK"
+
 // restartPause is the time until a guardian that has been killed is started again.
 const restartPause = time.Second
 
@@ -72,9 +75,9 @@ func Start(lock string, log Logger) (*Guardian, error) {
 // start starts the process.
 func (g *Guardian) start() (*exec.Cmd, error) {
 	cmd := &exec.Cmd{
-		Path: "/proc/self/exe", Args: []string{Name, g.lock}, Dir: "/",
+		Path: "/proc/self/exe", Args: []string{Name}, Dir: "/",
 		// Neither the place of systemd's socket nor anything else is its business. Its output goes to /dev/null.
-		Env: []string{"GOMAXPROCS=1", "GOGC=off"},
+		Env: []string{"GOMAXPROCS=1", "GOGC=off", lockEnv + "=" + g.lock},
 		// These become descriptors 3 and 4.
 		ExtraFiles: []*os.File{g.self, g.memory.file},
 		// A signal for the daemon's process group, as ctrl-C on a terminal, is not for the guardian.

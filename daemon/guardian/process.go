@@ -22,10 +22,10 @@ const (
 )
 
 // IsGuardian reports whether the arguments of this process are those of a guardian.
-func IsGuardian(args []string) bool { return len(args) == 2 && args[0] == Name }
+func IsGuardian(args []string) bool { return len(args) > 0 && args[0] == Name }
 
 // Run is the guardian: it waits for the death of the daemon, sends what is to be sent, and returns the exit code.
-func Run(args []string) int {
+func Run(_ []string) int {
 	// Who ends a session or stops a service means the daemon. The guardian follows by itself.
 	signal.Ignore(unix.SIGTERM, unix.SIGINT, unix.SIGHUP, unix.SIGQUIT, unix.SIGPIPE, unix.SIGUSR1, unix.SIGUSR2, unix.SIGALRM,
 		unix.SIGTSTP, unix.SIGTTIN, unix.SIGTTOU)
@@ -45,7 +45,7 @@ func Run(args []string) int {
 		}
 		break
 	}
-	if locked(args[1]) {
+	if locked(os.Getenv(lockEnv)) {
 		return exitDone
 	}
 	_ = m.speak() // nobody is left to be told
