@@ -157,7 +157,7 @@ func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
 	l.stats.TxPingBytes += h.sendControl(l)
 	l.stats.TxPingPackets++
 	if timed && l.live.Up() && !l.live.Hurried() {
-		l.pings.sent()
+		l.pings.sent(now)
 	}
 }
 

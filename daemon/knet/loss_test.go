@@ -1,13 +1,38 @@
 package knet
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+)
+
+// Replies take up to five ping intervals, and overtake each other.
+func TestLateRepliesAreNotLost(t *testing.T) {
+	var h pingHistory
+	at := func(second int) clock.Instant { return clock.Instant(1).Add(time.Duration(second) * time.Second) }
+	replies := map[int][]int{}
+	for now := range 200 {
+		h.sent(at(now))
+		due := now + 1 + now*now%5
+		replies[due] = append(replies[due], now)
+		for _, sent := range replies[now] {
+			h.answered(at(now), at(sent))
+		}
+		if got := h.percent(); got != 0 {
+			t.Fatalf("%d%% loss after %d pings", got, now)
+		}
+	}
+}
 
 func TestPingLoss(t *testing.T) {
 	var h pingHistory
+	var now clock.Instant
 	ping := func(count, loseEvery int) {
 		for i := range count {
-			if h.sent(); loseEvery == 0 || i%loseEvery != 0 {
-				h.answered()
+			now = now.Add(time.Second)
+			if h.sent(now); loseEvery == 0 || i%loseEvery != 0 {
+				h.answered(now.Add(time.Millisecond), now)
 			}
 		}
 	}
