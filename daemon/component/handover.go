@@ -2,6 +2,7 @@ package component
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/corosync-go/corosync/lcr/handover"
 )
@@ -9,13 +10,10 @@ import (
 // Hand passes the programs on to the next daemon, or takes them over. They do not notice.
 func (s *Supervisor) Hand(st *handover.State) {
 	n := len(s.list)
-	if st.Saving() {
-		for _, c := range s.list {
-			if s.busy > 0 || c.replacing != nil || c.leaving || c.current == nil {
-				st.Later("a service is starting or stopping")
-				return
-			}
-		}
+	changing := func(c *component) bool { return c.replacing != nil || c.leaving || c.current == nil }
+	if st.Saving() && (s.busy > 0 || slices.ContainsFunc(s.list, changing)) {
+		st.Later("a service is starting or stopping")
+		return
 	}
 	st.Value("components", &n)
 	st.Value("question", &s.question)

@@ -56,11 +56,6 @@ func (s *Supervisor) beginReplacement(c *component, program string, automatic bo
 		done(fmt.Errorf("%s is starting, stopping or already being replaced", c.Name))
 		return
 	}
-	program, err := find(s.cfg.Directory, c.Name, program)
-	if err != nil {
-		done(fmt.Errorf("%s: %w", c.Name, err))
-		return
-	}
 	r := &replacement{old: c.current, automatic: automatic, done: done}
 	c.replacing, r.old.failure = r, ""
 	s.checkLoss(c, func(err error) {

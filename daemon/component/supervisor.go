@@ -116,15 +116,34 @@ func (s *Supervisor) Start() {
 			continue
 		}
 		program, _ := v.Str()
-		if err := s.load(name, program); err != nil {
-			s.cfg.Log.Warningf("service %s: cannot start: %v", name, err)
+		if name != s.cfg.Provider {
+			s.locate(name, program, s.load, func(err error) { s.cfg.Log.Warningf("service %s: cannot start: %v", name, err) })
 		}
 	}
 	if name := s.cfg.Provider; name != "" && s.find(name) == nil {
-		if err := s.load(name, ""); err != nil {
+		program, _ := s.cfg.DB.GetString(section + name + file)
+		s.locate(name, program, s.load, func(err error) {
 			s.cfg.Log.Errorf("cannot start quorum provider %s, so this node is not quorate: %v", name, err)
-		}
+		})
 	}
+}
+
+// locate looks for the executable of a service off the loop, and passes it to use. failed gets the error of either.
+func (s *Supervisor) locate(name, program string, use func(name, program string) error, failed func(error)) {
+	if !valid(name) {
+		failed(fmt.Errorf("invalid service name %q: use only letters, digits, - and _", name))
+		return
+	}
+	var err error
+	s.busy++
+	s.cfg.Offload(func() { program, err = find(s.cfg.Directory, name, program) }, func() {
+		if s.busy--; err == nil {
+			err = use(name, program)
+		}
+		if err != nil {
+			failed(err)
+		}
+	})
 }
 
 // command carries out what a client has written.
@@ -144,13 +163,18 @@ func (s *Supervisor) command() {
 		s.result(name, errShuttingDown)
 		return
 	}
-	switch words[0] {
-	case "load":
-		err = s.load(name, program)
-	case "unload":
+	failed := func(err error) { s.result(name, err) }
+	switch verb, loaded := words[0], s.find(name) != nil; {
+	case verb == "load" && loaded:
+		err = fmt.Errorf("%s is already loaded", name)
+	case verb == "load":
+		s.locate(name, program, s.load, failed)
+	case verb == "unload":
 		err = s.unload(name)
-	case "replace":
-		err = s.replace(name, program)
+	case verb == "replace" && !loaded:
+		err = fmt.Errorf("%s is not loaded", name)
+	case verb == "replace":
+		s.locate(name, program, s.replace, func(err error) { failed(fmt.Errorf("%s: %w", name, err)) })
 	default:
 		err = fmt.Errorf("unknown command %q: must be load, unload or replace", words[0])
 	}
@@ -181,18 +205,12 @@ func (s *Supervisor) load(name, program string) error {
 	switch {
 	case s.draining:
 		return errShuttingDown
-	case !valid(name):
-		return fmt.Errorf("invalid service name %q: use only letters, digits, - and _", name)
 	case s.find(name) != nil:
 		return fmt.Errorf("%s is already loaded", name)
 	case len(s.list) >= maxComponents:
 		return fmt.Errorf("the limit of %d loaded services is reached", maxComponents)
 	}
-	program, err := find(s.cfg.Directory, name, program)
-	if err == nil {
-		err = checkPidfd()
-	}
-	if err != nil {
+	if err := checkPidfd(); err != nil {
 		return err
 	}
 	door, err := listen(name)
