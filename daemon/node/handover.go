@@ -42,6 +42,10 @@ func (n *Node) Hand(s *handover.State) {
 		s.Later("a shutdown or reload is in progress")
 		return
 	}
+	if s.Saving() && len(n.dumpWaiters) > 0 {
+		s.Later("the blackbox is being written")
+		return
+	}
 	if s.Saving() && !n.releaseDiagnosis() {
 		s.Later("the incident history is being written")
 		return

@@ -71,6 +71,8 @@ type Env struct {
 	ReopenLogs   func() error
 	DumpBlackbox func()
 	DumpState    func()
+	// DumpingBlackbox, optional, reports whether a dump is still being written in the background.
+	DumpingBlackbox func() bool
 	// Replace, optional, puts another program in the place of this process, while the node runs. An empty one is the program that is
 	// installed.
 	Replace func(program string)
@@ -137,6 +139,8 @@ type Node struct {
 	provider  *provider.Engine // nil if it is built in, or none
 	groups    *cpg.Engine      // nil until it is loaded
 	diagnosis diagnosis
+
+	dumpWaiters []func() // see DelayResponse
 
 	delivered uint64
 	reloads   int // that are under way

@@ -32,6 +32,7 @@ type client struct {
 	iterators  map[uint64]*iterator `handover:"iterators"`
 	trackers   map[uint64]*tracker  `handover:"trackers"`
 	lastHandle uint64               `handover:"lastHandle"`
+	waiting    bool                 `handover:"-"` // see delayResponse
 }
 
 // handle returns a number that the connection has not used before.

@@ -75,8 +75,25 @@ func (e *Engine) set(c service.Conn, req []byte) {
 		res = cserr.Access
 	default:
 		res = result(e.api.DB().Set(key, icmap.Value{Type: icmap.Type(r.Type), Data: r.Value}))
+		if res == cserr.OK && e.delayResponse(c, key) {
+			return
+		}
 	}
 	e.reply(c, ipcmsg.CmapResSet, res)
+}
+
+// delayResponse lets the daemon respond later for a key that is a command. A client has at most one such request.
+func (e *Engine) delayResponse(c service.Conn, key string) bool {
+	cl := of(c)
+	host, ok := e.api.Host().(interface{ DelayResponse(string, func()) bool })
+	if !ok || cl.waiting {
+		return false
+	}
+	cl.waiting = host.DelayResponse(key, func() {
+		cl.waiting = false
+		e.reply(c, ipcmsg.CmapResSet, cserr.OK)
+	})
+	return cl.waiting
 }
 
 // statsClear is the prefix of the keys of the statistics map that may be written: writing clears counters.

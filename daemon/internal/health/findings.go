@@ -92,7 +92,7 @@ func anyOn(db *icmap.Map, keys ...string) bool {
 // slowWrite is the time for a small file that a disk in good order never needs.
 const slowWrite = 200 * time.Millisecond
 
-// examineDisk writes a small file into the state directory, as the daemon does before each new ring. It may take long.
+// examineDisk writes a small file into the state directory. It may take long.
 func examineDisk(dir string) []finding {
 	began := time.Now()
 	f, err := os.CreateTemp(dir, ".speed")
@@ -108,7 +108,7 @@ func examineDisk(dir string) []finding {
 		return nil
 	}
 	return []finding{{"slow-disk", fmt.Sprintf("a synchronous write to %s took %v", filepath.Clean(dir), took.Round(time.Millisecond)),
-		"Every membership change waits for the ring id to be written there.", "Move the state directory to a faster disk with system.state_dir, or reduce other I/O on this disk."}}
+		"Startup, live upgrades and durable services wait for this disk.", "Move the state directory to a faster disk with system.state_dir, or reduce other I/O on this disk."}}
 }
 
 // examinePriority says that the daemon has to wait for other programs.

@@ -20,6 +20,7 @@ type Monitor struct {
 	Turns clock.Scheduler
 	// Offload runs work off the event loop, and afterwards the second function on it.
 	Offload func(work, then func())
+	Disks   []Disk
 
 	last     node.Condition
 	host     hostState
@@ -64,7 +65,7 @@ func (m *Monitor) publish() {
 	cfg := m.last.Config
 	list := slices.Concat(examineWatchdog(cfg, m.host.watchdog, m.host.watchdogFile), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stuck),
-		examineRelays(cfg, m.last.Relayed), m.host.findings)
+		examineRelays(cfg, m.last.Relayed), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {

@@ -25,7 +25,7 @@ func examineStorage(system *config.System) (list []finding) {
 	}
 	if problem != "" {
 		list = append(list, finding{"state-dir", fmt.Sprintf("the state directory %s is %s", dir, problem),
-			"The daemon exits if it cannot store the ring id there, and loses its incident history.",
+			"The daemon does not start if it cannot store the ring id there, and loses its incident history.",
 			"Make it writable and free some space, or set system.state_dir."})
 	}
 	if free := available(shm.Root); system.IPCType != "socket" && free < shmPerClient {

@@ -14,12 +14,11 @@ import (
 )
 
 // Dumps that clients ask for. Each is a file of 8 MB, so their number has a
-// bound, and so has the time that the loop spends on them.
+// bound.
 const (
-	dumpsKept   = 8                      // files of one daemon; the oldest goes
-	dumpsBurst  = 5                      // in dumpsPeriod
-	dumpsPeriod = 10 * time.Second       // in which no more are written
-	dumpWait    = 100 * time.Millisecond // the loop waits no longer for the disk
+	dumpsKept   = 8                // files of one daemon; the oldest goes
+	dumpsBurst  = 5                // in dumpsPeriod
+	dumpsPeriod = 10 * time.Second // in which no more are written
 )
 
 // dumps are the files that clients have asked for with
@@ -32,9 +31,7 @@ type dumps struct {
 	files  []string    // oldest first; of who has set busy
 }
 
-// dump writes the recent messages to a file. The file is there when it returns,
-// for corosync-blackbox reads it as soon as its request is answered. Only a disk
-// that takes longer than any ring can wait is not waited for.
+// dump starts to write the recent messages to a file.
 func (d *dumps) dump(dir string, sys *logsys.System) {
 	now := d.now()
 	d.recent = slices.DeleteFunc(d.recent, func(t time.Time) bool { return now.Sub(t) >= dumpsPeriod })
@@ -48,9 +45,7 @@ func (d *dumps) dump(dir string, sys *logsys.System) {
 	}
 	d.denied = false
 	d.recent = append(d.recent, now)
-	done := make(chan struct{})
 	go func() {
-		defer close(done)
 		defer d.busy.Store(false)
 		// Two within a second have one name.
 		if name := writeBlackbox(dir, sys, now); name != "" && !slices.Contains(d.files, name) {
@@ -61,10 +56,6 @@ func (d *dumps) dump(dir string, sys *logsys.System) {
 			d.files = slices.Delete(d.files, 0, 1)
 		}
 	}()
-	select {
-	case <-done:
-	case <-time.After(dumpWait):
-	}
 }
 
 // writeBlackbox writes the recent log messages to fdata-DATE-PID in the state

@@ -27,7 +27,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/net/machine"
 	"github.com/corosync-go/corosync/daemon/node"
-	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/driver"
 	"github.com/corosync-go/corosync/lcr/handover"
 )
@@ -88,7 +87,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 			for line := range strings.Lines(string(debug.Stack())) {
 				s.log.Critf("%s", strings.Replace(line, "\t", "    ", 1))
 			}
-			writeBlackbox(cfg.System.StateDir, sys, time.Now())
+			lastWrite(func() { writeBlackbox(cfg.System.StateDir, sys, time.Now()) })
 			sys.Flush(closeWait)
 			panic(r)
 		}
@@ -142,20 +141,21 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		sys.Quiet(true) // nothing new is being started
 	}
 
-	store := driver.NewFileStore(cfg.System.StateDir, totem.NodeID(cfg.NodeID))
-	defer store.Close()
+	store, release := s.ringStore(from != nil)
+	defer lastWrite(release)
 	barrier := node.NewBarrierFile(cfg.System.StateDir, sys.Logger("VOTEQ"))
-	defer barrier.Wait()
+	defer lastWrite(barrier.Wait)
 	s.node, err = node.New(cfg, db, node.Env{
 		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: generator, Store: store,
 		Diagnosis: &node.Diagnosis{
 			Marker: runMarker(lockFile), Version: version + " (" + source() + ")",
-			Inspect: (&health.Monitor{DB: db, Turns: lp, Offload: s.offload}).Update,
+			Inspect: (&health.Monitor{DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store)}).Update,
 		},
 		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{},
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
-		DumpBlackbox: func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
-		DumpState:    s.dumpState,
+		DumpBlackbox:    func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
+		DumpingBlackbox: s.dumps.busy.Load,
+		DumpState:       s.dumpState,
 		OnReady: func() {
 			s.notify(sd.SdNotifyReady)
 			s.services.Start()
@@ -194,6 +194,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		if err := s.takeOver(from, state); err != nil {
 			return fail(exitFatal, s.explain(err))
 		}
+		_ = store.Store(s.node.Driver().Ring().Seq) // an earlier release has made no reservation
 	} else if err := s.node.Start(); err != nil {
 		s.node.Close()
 		if s.ended {
@@ -334,7 +335,7 @@ func (s *server) signal(sig os.Signal) {
 		// These signals come from outside; our own faults are panics. The blackbox is written, then comes the default of the
 		// runtime: a traceback, and exit status 2. The runtime could end with the signal itself. That may take seconds, and
 		// other nodes wait.
-		writeBlackbox(s.cfg.System.StateDir, s.sys, time.Now())
+		lastWrite(func() { writeBlackbox(s.cfg.System.StateDir, s.sys, time.Now()) })
 		s.sys.Flush(closeWait)
 		signal.Reset(sig)
 		_ = unix.Kill(os.Getpid(), sig.(unix.Signal))

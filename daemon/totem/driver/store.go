@@ -18,20 +18,19 @@ import (
 type Store interface {
 	// Load returns the number stored last, 0 if there is none.
 	Load() (uint64, error)
-	// Store replaces it. When it returns nil, a Load by a later process gives this number.
+	// Store replaces it. When it returns nil, a Load by a later process gives this number or a later one.
 	Store(seq uint64) error
 }
 
 // FileStore is the file <state dir>/ringid_<node id>, with the number in 8 bytes of host byte order, as the C daemon has
 // it: each takes over the other's file.
 //
-// Store runs on the owner goroutine, because what follows it must not be sent before. It is one write of 8 bytes to a
-// file that is open already, without fsync (the C daemon does not call it either): the number survives the process, which
-// is what matters, and the write ends in the page cache. A crash of the whole machine may lose it; the numbers of the
-// other nodes, learned from their JOIN messages, then lead on.
+// Its methods block, so the daemon uses it through a [ReservingStore].
 type FileStore struct {
 	path string
 	file *os.File
+	// linked says that the directory entry of file is durable.
+	linked bool
 }
 
 const seqSize = 8
@@ -72,6 +71,20 @@ func (s *FileStore) Store(seq uint64) error {
 	return s.write(seq)
 }
 
+// Sync makes the last Store survive a power failure.
+func (s *FileStore) Sync() error {
+	if err := s.file.Sync(); err != nil {
+		return fileError{fmt.Sprintf("Couldn't write ringid file '%s'", s.path), err}
+	}
+	if s.linked {
+		return nil
+	}
+	if dir, err := os.Open(filepath.Dir(s.path)); err == nil { // not every file system can sync a directory
+		s.linked = errors.Join(dir.Sync(), dir.Close()) == nil
+	}
+	return nil
+}
+
 // Close closes the file.
 func (s *FileStore) Close() {
 	if s.file != nil {
@@ -85,7 +98,7 @@ func (s *FileStore) open() error {
 	if err != nil {
 		return fileError{fmt.Sprintf("Couldn't create ringid file '%s'", s.path), err}
 	}
-	s.file = f
+	s.file, s.linked = f, false
 	return nil
 }
 

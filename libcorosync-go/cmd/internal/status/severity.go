@@ -22,8 +22,8 @@ var severities = map[string]string{
 	"loopback-address": severityCritical, "config-mismatch": severityCritical, "node-missing": severityCritical,
 	"delivery-stuck": severityCritical,
 
-	"watchdog-short": severityWarning,
-	"standstill":     severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
+	"watchdog-short": severityWarning, "hung-disk": severityWarning,
+	"standstill": severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
