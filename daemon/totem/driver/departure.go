@@ -2,6 +2,7 @@ package driver
 
 import (
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -43,9 +44,17 @@ func (d *Driver) departureOr(reason wire.DepartureReason) wire.Departure {
 // OnDeparture sets the function that is called when a member announces that it leaves.
 func (d *Driver) OnDeparture(fn func(node totem.NodeID, why wire.Departure)) { d.onDeparture = fn }
 
+// Laggard is [srp.Machine.Laggard].
+func (d *Driver) Laggard() (node totem.NodeID, newest seq.Num) {
+	if m, ok := d.untraced().(*srp.Machine); ok {
+		return m.Laggard()
+	}
+	return 0, newest
+}
+
 // Progress says whether the ring delivers messages.
 func (d *Driver) Progress() srp.Progress {
-	if m, ok := d.machine.(*srp.Machine); ok {
+	if m, ok := d.untraced().(*srp.Machine); ok {
 		return m.Progress()
 	}
 	return srp.Progress{}
