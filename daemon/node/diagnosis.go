@@ -36,8 +36,9 @@ type Condition struct {
 	Interfaces []transport.Interface
 	// Rejected maps the nodes that cannot join to what is wrong with their packets.
 	Rejected map[uint32]string
-	// Stuck is set while retransmissions of a message keep failing.
+	// Stuck is set while delivery is stalled although the token circulates. Stall is the incident then.
 	Stuck bool
+	Stall *ipcmsg.Incident
 	// Relayed maps the nodes without a working direct link to their relays.
 	Relayed map[uint32]uint32
 }
@@ -84,6 +85,7 @@ func (n *Node) resumeDiagnosis() {
 		n.env.Offload(func() { history, mutes = incident.Load(dir, d.Marker), mute.Load(dir) }, func() {
 			n.attach(history, mutes)
 			n.diagnosis.recorder.Resume(n.router.Ring(), n.router.Members())
+			n.diagnosis.recorder.Quorum(n.router.Quorum().Quorate)
 		})
 	})
 }
@@ -96,12 +98,25 @@ func (n *Node) attach(history *incident.Loaded, mutes []byte) {
 	n.diagnosis.recorder = incident.New(incident.Env{
 		Self: n.config.NodeID, Turns: n.env.Turns, Wall: wall, Log: n.log, Offload: n.env.Offload,
 		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount),
+		Laggard: n.driver.Laggard, Synchronizing: n.synchronizing,
 	}, history)
 	n.diagnosis.mutes = mute.New(mute.Env{
 		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes),
 	}, n.config.System.StateDir, mutes)
 	n.driver.OnDeparture(n.diagnosis.recorder.Announced)
+	n.router.WatchQuorum(func(q service.QuorumState) {
+		if !n.exiting {
+			n.diagnosis.recorder.Quorum(q.Quorate)
+		}
+	})
 	n.configureDiagnosis(n.config)
+}
+
+func (n *Node) synchronizing() []totem.NodeID {
+	if !n.router.Syncing() {
+		return nil
+	}
+	return n.sync.Awaited()
 }
 
 func (n *Node) configureDiagnosis(c *config.Config) {
@@ -123,9 +138,10 @@ func (n *Node) inspect() {
 	if r == nil {
 		return
 	}
+	r.Relayed(relayed)
 	r.Tick()
 	if report := n.env.Diagnosis.Inspect; report != nil {
-		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck(), Relayed: relayed}
+		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
 		if network := n.inspector(); network != nil {
 			c.Interfaces = network.Interfaces()
 		}

@@ -133,6 +133,7 @@ type Node struct {
 	egress    *egress.Controller
 	driver    *driver.Driver
 	router    *service.Router
+	sync      *syncengine.Runner
 	ipc       *ipcserver.Server
 	stats     *stats.Registry
 	logWork   logWork
@@ -262,7 +263,8 @@ func (n *Node) newRouter() {
 		rc.OnLoad, rc.OnUnload, rc.OnFlow = e.Open, e.Shut, e.FlowChanged
 	}
 	n.router = service.New(rc)
-	n.router.SetSynchronizer(syncengine.NewRunner(n.router, n.env.Logs.Logger("SYNC")))
+	n.sync = syncengine.NewRunner(n.router, n.env.Logs.Logger("SYNC"))
+	n.router.SetSynchronizer(n.sync)
 	if n.env.Loop != nil {
 		n.ipc = ipcserver.New(ipcserver.Config{
 			Loop: n.env.Loop, Router: n.router, DB: n.db, Log: n.env.Logs.Logger("QB"),

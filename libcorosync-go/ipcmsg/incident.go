@@ -36,9 +36,11 @@ type Departure struct {
 // The kinds of incidents.
 const (
 	IncidentMembership = "membership"
-	IncidentStart      = "start"     // of the local daemon; the cause is that of the end of its previous run
-	IncidentNearMiss   = "near-miss" // the ring survived
-	IncidentRejected   = "rejected"  // a node runs, but cannot join
+	IncidentStart      = "start"       // of the local daemon; the cause is that of the end of its previous run
+	IncidentNearMiss   = "near-miss"   // the ring survived
+	IncidentRejected   = "rejected"    // a node runs, but cannot join
+	IncidentStall      = "stall"       // delivery stopped, but the membership did not change
+	IncidentQuorumLoss = "quorum-loss" // of the local node; the outage is the time without quorum
 )
 
 // The causes of incidents. Later releases may add more.
@@ -56,6 +58,10 @@ const (
 	CausePartition        = "partition"
 	CauseMTUBlackHole     = "mtu-black-hole"
 	CauseConfigMismatch   = "config-mismatch"
+	CauseHighLatency      = "high-latency"
+	CauseRelayLost        = "relay-lost"
+	CauseSlowSync         = "slow-sync"
+	CauseVotesChanged     = "votes-changed"
 	CauseMultiple         = "multiple" // nodes left for different causes
 	CauseUnknown          = "unknown"
 )

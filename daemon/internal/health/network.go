@@ -9,6 +9,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // examineAddresses checks the local end of each link.
@@ -81,11 +82,24 @@ func examineRelays(cfg *config.Config, relayed map[uint32]uint32) []finding {
 		"Check the switches and firewalls between these nodes."}}
 }
 
-func examineDelivery(stuck bool) []finding {
-	if !stuck {
+const (
+	lossAdvice = "Look for packet loss: check the error counters of the interfaces (ip -s link) and of the switch."
+	mtuAdvice  = "Configure the same MTU on the whole path, or lower totem.netmtu."
+)
+
+// stallAdvice is what to do about a stall, by its cause.
+var stallAdvice = map[string]string{
+	ipcmsg.CausePacketLoss:   lossAdvice,
+	ipcmsg.CauseMTUBlackHole: mtuAdvice,
+	ipcmsg.CauseHighLatency:  "Look for a saturated link, and give cluster traffic priority or its own network.",
+	ipcmsg.CauseSlowSync:     "Check the quorum device or quorum provider of that node, and its log.",
+}
+
+func examineDelivery(stall *ipcmsg.Incident) []finding {
+	if stall == nil {
 		return nil
 	}
-	return []finding{{"delivery-stuck", "the token circulates, but a message keeps getting lost",
-		"A node that lacks it delivers nothing, and soon holds up the whole ring.",
-		"Configure the same MTU on the whole path, or lower totem.netmtu. With the udp transport, check multicast forwarding."}}
+	return []finding{{"delivery-stuck", "the token circulates, but " + strings.ReplaceAll(stall.Summary, "|", "?"),
+		"One node that falls behind soon holds up the whole ring.",
+		cmp.Or(stallAdvice[stall.Cause], lossAdvice+" "+mtuAdvice+" With the udp transport, check multicast forwarding.")}}
 }

@@ -23,6 +23,9 @@ var phrases = map[string]string{
 	ipcmsg.CausePartition:        "network partition",
 	ipcmsg.CauseMTUBlackHole:     "MTU black hole at %s",
 	ipcmsg.CauseConfigMismatch:   "key or configuration mismatch at %s",
+	ipcmsg.CauseHighLatency:      "high latency at %s",
+	ipcmsg.CauseRelayLost:        "loss of the relay %s",
+	ipcmsg.CauseSlowSync:         "slow service synchronization on %s",
 	ipcmsg.CauseUnknown:          "cause unknown",
 }
 
@@ -52,8 +55,14 @@ func (r *record) revise(self uint32, name namer) {
 	switch {
 	case len(r.Left) > 0:
 		verdicts = d.describeDepartures(name)
-	case r.Cause == ipcmsg.CauseJoin, r.Kind == ipcmsg.IncidentFencing:
+	case r.Cause == ipcmsg.CauseJoin, r.Kind == ipcmsg.IncidentFencing, r.Kind == ipcmsg.IncidentQuorumLoss:
 		return
+	case r.Kind == ipcmsg.IncidentStall:
+		v, event := d.whyStalled(), "delivery stalled"
+		if v.cause == ipcmsg.CauseUnknown && len(v.facts) > 0 {
+			event += ", waiting for " + name.list(v.subjects())
+		}
+		verdicts, r.Cause, r.Summary = []verdict{v}, v.cause, event+": "+v.phrase(name)
 	default:
 		v := d.whyInterrupted()
 		verdicts, r.Cause, r.Summary = []verdict{v}, v.cause, r.event(name)+": "+v.phrase(name)

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -10,6 +11,8 @@ import (
 type verdict struct {
 	cause string
 	facts []fact
+	// cleared are nodes with a working path. Of the two ends of a bad one, the other is at fault.
+	cleared []uint32
 }
 
 // rule names a cause if there is a fact of a kind.
@@ -27,7 +30,10 @@ var (
 		{factDied, ipcmsg.CauseDaemonCrash}, {factLeft, ipcmsg.CauseDaemonExit}, {factRebooted, ipcmsg.CauseHostReboot},
 	}
 	hostRules = []rule{{factPaused, ipcmsg.CausePause}, {factInterface, ipcmsg.CauseInterfaceDown}}
-	pathRules = []rule{{factRejected, ipcmsg.CauseConfigMismatch}, {factBlackHole, ipcmsg.CauseMTUBlackHole}, {factLoss, ipcmsg.CausePacketLoss}}
+	pathRules = []rule{
+		{factRejected, ipcmsg.CauseConfigMismatch}, {factBlackHole, ipcmsg.CauseMTUBlackHole}, {factLoss, ipcmsg.CausePacketLoss},
+		{factSlow, ipcmsg.CauseHighLatency},
+	}
 )
 
 // diagnosis derives causes from the facts of a record. It is a pure function of them.
@@ -51,7 +57,7 @@ func (d *diagnosis) match(kind factKind, relevant func(*fact) bool) (found []fac
 func (d *diagnosis) apply(rules []rule, relevant func(*fact) bool) (verdict, bool) {
 	for _, r := range rules {
 		if found := d.match(r.kind, relevant); len(found) > 0 {
-			return verdict{r.cause, found}, true
+			return verdict{cause: r.cause, facts: found}, true
 		}
 	}
 	return verdict{}, false
@@ -86,6 +92,9 @@ func (d *diagnosis) whyLeft(node uint32) verdict {
 		if v, ok := d.apply(append([]rule{{factRemoved, ipcmsg.CauseAdminRemoval}}, hostRules...), about(d.self)); ok {
 			return v
 		}
+	}
+	if found := d.match(factRelayLost, func(f *fact) bool { return d.crosses(f) && (f.Node == node || f.Peer == node) }); len(found) > 0 {
+		return verdict{cause: ipcmsg.CauseRelayLost, facts: found}
 	}
 	reported := node == d.self || has(d.Basis.Reported, node)
 	if _, ok := d.byNetwork[reported]; !ok {
@@ -124,10 +133,10 @@ func (d *diagnosis) network(accounted bool) verdict {
 		return verdict{cause: ipcmsg.CauseUnknown}
 	}
 	if found := d.match(factUnheard, d.crosses); len(found) > 0 && d.Kind != ipcmsg.IncidentNearMiss {
-		return verdict{ipcmsg.CausePartialPartition, found}
+		return verdict{cause: ipcmsg.CausePartialPartition, facts: found}
 	}
 	if found := d.brokenPaths(); len(found) > 0 {
-		return verdict{ipcmsg.CausePartialPartition, found}
+		return verdict{cause: ipcmsg.CausePartialPartition, facts: found}
 	}
 	if len(d.Left) > 0 && len(d.match(factReachable, d.crosses)) > 0 {
 		return verdict{cause: ipcmsg.CauseUnknown}
@@ -137,19 +146,23 @@ func (d *diagnosis) network(accounted bool) verdict {
 	if len(silent) == 0 || !accounted {
 		return verdict{cause: ipcmsg.CauseUnknown}
 	}
-	// A suspended virtual machine notices no pause, because its clock stops too.
+	// A suspended virtual machine notices no pause, because its clock stops too. If the outage was short at both
+	// ends, the node was merely evicted early.
+	short := func(id uint32) bool { return len(d.match(factFrozen, func(f *fact) bool { return f.Node == id })) > 0 }
 	frozen := d.match(factFrozen, func(f *fact) bool {
-		return slices.ContainsFunc(silent, func(s fact) bool { return s.Peer == f.Node && s.Millis > f.Millis+d.Basis.Token/2 })
+		return slices.ContainsFunc(silent, func(s fact) bool {
+			return s.Peer == f.Node && s.Millis > f.Millis+d.Basis.Token/2 && !short(s.Node)
+		})
 	})
 	if len(frozen) > 0 {
-		return verdict{ipcmsg.CausePause, frozen}
+		return verdict{cause: ipcmsg.CausePause, facts: frozen}
 	}
 	// Both ends were running, and neither received from the other.
 	mutual := slices.DeleteFunc(slices.Clone(silent), func(f fact) bool {
 		return !slices.ContainsFunc(silent, func(o fact) bool { return o.Node == f.Peer && o.Peer == f.Node })
 	})
 	if len(mutual) > 0 {
-		return verdict{ipcmsg.CausePartition, mutual}
+		return verdict{cause: ipcmsg.CausePartition, facts: mutual}
 	}
 	return verdict{cause: ipcmsg.CauseUnknown}
 }
@@ -174,8 +187,8 @@ func (v verdict) subjects() []uint32 {
 	var nodes []uint32
 	count, paths := map[uint32]int{}, 0
 	for _, f := range v.facts {
-		nodes = append(nodes, f.Node)
-		if f.Peer != 0 && f.Kind != factKilled && f.Kind != factRemoved {
+		nodes = append(nodes, cmp.Or(f.Via, f.Node))
+		if f.Peer != 0 && f.Via == 0 && f.Kind != factKilled && f.Kind != factRemoved {
 			nodes, paths = append(nodes, f.Peer), paths+1
 			count[f.Node]++
 			count[f.Peer]++
@@ -184,7 +197,10 @@ func (v verdict) subjects() []uint32 {
 	slices.Sort(nodes)
 	nodes = slices.Compact(nodes)
 	if shared := slices.DeleteFunc(slices.Clone(nodes), func(id uint32) bool { return count[id] < paths }); len(shared) > 0 {
-		return shared
+		nodes = shared
+	}
+	if rest := slices.DeleteFunc(slices.Clone(nodes), func(id uint32) bool { return has(v.cleared, id) }); paths > 0 && len(rest) > 0 {
+		return rest
 	}
 	return nodes
 }

@@ -1,6 +1,7 @@
-// Package incident records why the membership changed, and keeps that history across restarts.
+// Package incident records why the membership changed, delivery stalled or quorum was lost, and keeps that history across restarts.
 //
 //	outage    the token is late, the loop has stalled, or a new ring is forming    recorder.go
+//	stall     a message, a synchronization or a new ring takes too long    stall.go
 //	probes    to both ring neighbours tell loss, an MTU black hole and silence apart    probe.go
 //	facts     are what one node has observed    fact.go
 //	accounts  carry a node's facts to the other members of the ring that ended    exchange.go

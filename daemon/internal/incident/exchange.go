@@ -17,6 +17,8 @@ type account struct {
 	// NearMiss accounts belong to the ring From itself, and are told apart by the last token before the outage.
 	NearMiss bool   `json:"near_miss,omitempty"`
 	TokenSeq uint32 `json:"token_seq,omitempty"`
+	// Stall accounts belong to the latest stall of the ring From.
+	Stall bool `json:"stall,omitempty"`
 
 	Final  bool      `json:"final,omitempty"`
 	Time   time.Time `json:"time"`
@@ -49,6 +51,7 @@ func (r *Recorder) send() {
 		}
 		a := account{
 			ID: rec.ID, From: rec.Basis.From, To: rec.Basis.To, Final: !rec.Pending, Time: rec.Time, Outage: rec.Outage, Facts: rec.Basis.Own,
+			Stall: rec.Kind == ipcmsg.IncidentStall,
 		}
 		if nearMiss {
 			a.NearMiss, a.TokenSeq = true, rec.tokenSeq
@@ -69,6 +72,8 @@ func (r *Recorder) Receive(from uint32, msg []byte) {
 	switch {
 	case from == r.env.Self:
 		r.delivered(&a)
+	case a.Stall:
+		r.receiveStall(from, &a)
 	case a.NearMiss:
 		r.receiveNearMiss(from, &a)
 	default:

@@ -11,6 +11,7 @@ type fact struct {
 	Kind factKind `json:"kind"`
 	Node uint32   `json:"node"`
 	Peer uint32   `json:"peer,omitempty"`
+	Via  uint32   `json:"via,omitempty"`
 
 	Millis   int64     `json:"ms,omitempty"`
 	Sent     int       `json:"sent,omitempty"`
@@ -53,7 +54,16 @@ const (
 	factBlackHole factKind = "black-hole"
 	factSilent    factKind = "silent"
 	factReachable factKind = "reachable"
-	factErratic   factKind = "erratic" // probes were lost, but in no known pattern
+	factErratic   factKind = "erratic"    // probes were lost, but in no known pattern
+	factSlow      factKind = "slow"       // Millis is the longest round trip
+	factRelayLost factKind = "relay-lost" // the path led through Via
+)
+
+// What a stalled ring waits for.
+const (
+	factLagging factKind = "lagging"
+	factSyncing factKind = "syncing"
+	factForming factKind = "forming"
 )
 
 func millis(ms int64) string {
@@ -113,8 +123,18 @@ func (f *fact) sentence(name func(uint32) string) string {
 		return fmt.Sprintf("%s answered no probe from %s for %s.", peer, node, millis(f.Millis))
 	case factReachable:
 		return fmt.Sprintf("%s answered the probes from %s throughout.", peer, node)
+	case factSlow:
+		return fmt.Sprintf("Replies from %s to %s arrived, but took up to %s.", peer, node, millis(f.Millis))
+	case factRelayLost:
+		return fmt.Sprintf("%s had no direct link to %s, and their relay %s left.", node, peer, name(f.Via))
+	case factLagging:
+		return node + " lacked a message for longer than the token timeout, while the token circulated."
+	case factSyncing:
+		return "The synchronization of the services waited for " + node + "."
+	case factForming:
+		return node + " kept failing to form a new ring."
 	case factErratic:
-		return fmt.Sprintf("%d of %d probes from %s to %s were lost, in bursts.", f.Sent-f.Answered, f.Sent, node, peer)
+		return fmt.Sprintf("%d of %d probes from %s to %s were lost.", f.Sent-f.Answered, f.Sent, node, peer)
 	}
 	return ""
 }

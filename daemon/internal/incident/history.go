@@ -13,6 +13,7 @@ const (
 	maxChanges    = 200
 	maxJoins      = 100
 	maxNearMisses = 100
+	maxStalls     = 100 // with losses of quorum
 )
 
 type history struct {
@@ -30,6 +31,8 @@ func limitOf(r *record) (class, limit int) {
 		return 0, maxJoins
 	case r.Kind == ipcmsg.IncidentNearMiss || r.Kind == ipcmsg.IncidentRejected:
 		return 1, maxNearMisses
+	case r.Kind == ipcmsg.IncidentStall || r.Kind == ipcmsg.IncidentQuorumLoss:
+		return 3, maxStalls
 	}
 	return 2, maxChanges
 }
@@ -59,6 +62,7 @@ func (r *Recorder) add(rec *record) {
 func (r *Recorder) update(rec *record) {
 	rec.revise(r.env.Self, r.name)
 	r.file.Changed()
+	defer r.reviseQuorumLosses(rec)
 	if rec.logged == rec.Cause || rec.Pending && rec.Cause == ipcmsg.CauseUnknown {
 		return
 	}
@@ -71,7 +75,11 @@ func (r *Recorder) update(rec *record) {
 	}
 	rec.logged = rec.Cause
 	const loggedEvidence = 3
-	log("Incident %d%s: %s. Outage of %s at %s.%s", rec.ID, revised, rec.Summary, millis(rec.Outage), rec.Time.Format(time.RFC3339),
+	outage := "Outage of " + millis(rec.Outage) + " at"
+	if rec == r.quorum.loss {
+		outage = "Without quorum since"
+	}
+	log("Incident %d%s: %s. %s %s.%s", rec.ID, revised, rec.Summary, outage, rec.Time.Format(time.RFC3339),
 		strings.Join(append([]string{""}, rec.Evidence[:min(len(rec.Evidence), loggedEvidence)]...), " "))
 }
 

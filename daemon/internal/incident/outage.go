@@ -121,6 +121,7 @@ func (r *Recorder) Confchg(c *totem.Configuration) {
 	o := r.outage
 	r.ring, r.members, r.left, r.announced, r.outage = c.Ring, numbers(c.Members), nil, nil, nil
 	r.run.Ring, r.run.Members, r.tokenAt = c.Ring.Seq, r.members, now
+	r.stall = stall{}
 	defer r.sendSoon()
 	if before == nil {
 		r.started()
@@ -169,7 +170,9 @@ func (r *Recorder) explain(o *outage, rec *record, announced []fact, reason srp.
 	if unexplained || reason == srp.ReasonFailedToReceive {
 		r.startSurvey(o, neighbours(rec.Basis.Before, r.env.Self))
 	}
-	if unexplained && 4*rec.Outage < 3*rec.Basis.Detection {
+	o.facts = addFacts(o.facts, r.lostRelays(o, rec)...)
+	// After a LEAVE nobody waits for the token, so a short outage says nothing about the clock.
+	if unexplained && len(announced) == 0 && 4*rec.Outage < 3*rec.Basis.Detection {
 		o.facts = addFacts(o.facts, fact{Kind: factFrozen, Node: r.env.Self, Millis: rec.Outage})
 	}
 }
@@ -177,7 +180,7 @@ func (r *Recorder) explain(o *outage, rec *record, announced []fact, reason srp.
 // close turns an outage that has ended into an incident.
 func (r *Recorder) close(o *outage, rec *record) {
 	o.record, r.run.Outage = rec, nil
-	rec.Pending = o.survey != nil && !o.survey.done()
+	rec.Pending = o.survey != nil && !o.survey.done
 	rec.Basis.Own = o.ownFacts()
 	r.add(rec)
 	r.conclude(o)
@@ -185,9 +188,11 @@ func (r *Recorder) close(o *outage, rec *record) {
 
 // ownFacts leaves out the working paths that say nothing about the incident. In a large ring they are most.
 func (o *outage) ownFacts() []fact {
-	silent := slices.ContainsFunc(o.facts, func(f fact) bool { return f.Kind == factSilent })
+	faulty := slices.ContainsFunc(o.facts, func(f fact) bool {
+		return f.Kind == factSilent || o.record.Kind == ipcmsg.IncidentStall && f.Peer != 0 && f.Kind != factReachable
+	})
 	return slices.DeleteFunc(slices.Clone(o.facts), func(f fact) bool {
-		return f.Kind == factReachable && !silent && o.record.departure(f.Peer) == nil
+		return f.Kind == factReachable && !faulty && o.record.departure(f.Peer) == nil
 	})
 }
 
@@ -198,7 +203,7 @@ func (r *Recorder) endSurvey(o *outage) {
 		rec.Pending, rec.Basis.Own = false, o.ownFacts()
 		r.conclude(o)
 	case o != r.outage && slices.ContainsFunc(o.facts, func(f fact) bool { return f.Kind == factBlackHole }):
-		r.nearMiss(o, 0) // see checkPeers and checkGap
+		r.nearMiss(o, 0) // see checkPeers
 	}
 }
 
@@ -209,7 +214,7 @@ func (r *Recorder) conclude(o *outage) {
 	case rec.Kind == ipcmsg.IncidentMembership:
 		rec.Basis.Untold = without(rec.Basis.Before, r.env.Self)
 	case len(rec.Basis.Own) > 0:
-		rec.Basis.Untold = without(r.members, r.env.Self)
+		rec.Basis.Untold = without(rec.Members, r.env.Self)
 	}
 	r.update(rec)
 	r.sendSoon()

@@ -8,7 +8,6 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
-	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -20,6 +19,9 @@ type peerState struct {
 	rejectedSince clock.Instant
 	recorded      bool
 	reason        string
+	// via is the relay through which it was last reached, at relayedAt.
+	via       uint32
+	relayedAt clock.Instant
 }
 
 func (r *Recorder) peer(id uint32) *peerState {
@@ -38,33 +40,8 @@ func (r *Recorder) Tick() {
 		r.linksUpAt = r.env.Turns.Now()
 	}
 	r.checkPeers()
-	r.checkGap()
-}
-
-// gap is a missing message that retransmissions do not repair.
-type gap struct {
-	after    seq.Num
-	since    clock.Instant // 0 if none is missing
-	surveyed bool
-}
-
-// checkGap probes for an MTU black hole if the token circulates, but a message does not arrive. The ring lasts for
-// fail_recv_const rotations then, which can be minutes.
-func (r *Recorder) checkGap() {
-	switch p := r.env.Progress(); {
-	case !p.Missing:
-		r.gap = gap{}
-	case r.gap.since == 0 || r.gap.after != p.Received:
-		r.gap = gap{after: p.Received, since: r.env.Turns.Now()}
-	case !r.gap.surveyed && r.outage == nil:
-		r.gap.surveyed = true
-		r.startSurvey(&outage{began: r.gap.since}, neighbours(r.members, r.env.Self))
-	}
-}
-
-// Stuck reports whether a member has been missing the same message for longer than the token timeout.
-func (r *Recorder) Stuck() bool {
-	return r.gap.since != 0 && r.outage == nil && r.env.Turns.Now().Sub(r.gap.since) > r.timeouts.Token
+	r.checkStall()
+	r.timeQuorumLoss()
 }
 
 // checkPeers reports nodes that cannot join, and has a path whose MTU has dropped confirmed by a survey.

@@ -8,10 +8,12 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-// A survey sends a small probe in each round, and a large one in every largeEvery-th. It ends after replyRounds more.
+// A survey sends a small probe in each round, and a large one in every largeEvery-th. It ends after replyRounds more,
+// or, if replies are slow, at the latest when the probe IDs repeat.
 const (
 	probeRounds = 128
 	replyRounds = 16
+	maxRounds   = 256
 	largeEvery  = 4
 	maxSurveys  = 4
 )
@@ -27,19 +29,37 @@ type survey struct {
 	rounds   int
 	interval time.Duration
 	paths    []*path
+	done     bool
 }
 
 type path struct {
 	peer         totem.NodeID
 	small, large [probeRounds]bool // answered
 	prompt       int               // small probes that were answered within replyRounds
+	// slowest is the longest round trip, in rounds. lateRounds counts the rounds in which late replies arrived, the last one
+	// being lateAt; a peer that resumes after a pause sends all at once.
+	slowest, lateRounds, lateAt int
 	// rejected is the peer's counter of invalid packets at the start, and rejectedEarly says that it grew at once.
 	rejected      uint64
 	rejectedEarly bool
 	refused       time.Time
 }
 
-func (s *survey) done() bool { return s.rounds >= probeRounds+replyRounds }
+// complete reports whether no more replies are expected.
+func (s *survey) complete() bool {
+	return s.rounds >= maxRounds ||
+		s.rounds >= probeRounds+replyRounds && !slices.ContainsFunc(s.paths, func(p *path) bool { return p.inFlight(s.first, s.rounds) })
+}
+
+// inFlight reports whether an unanswered probe is younger than twice the longest round trip.
+func (p *path) inFlight(first, rounds int) bool {
+	for round := max(rounds-2*p.slowest, 0); round < probeRounds; round++ {
+		if !p.small[round] || (first+round)%largeEvery == 0 && !p.large[round] {
+			return true
+		}
+	}
+	return false
+}
 
 // reply records the reply to the probe of the round whose low byte is id.
 func (s *survey) reply(from totem.NodeID, id uint8, large bool) {
@@ -47,6 +67,7 @@ func (s *survey) reply(from totem.NodeID, id uint8, large bool) {
 	for _, p := range s.paths {
 		switch {
 		case p.peer != from || round >= min(s.rounds, probeRounds):
+			continue
 		case large:
 			p.large[round] = true
 		default:
@@ -54,6 +75,9 @@ func (s *survey) reply(from totem.NodeID, id uint8, large bool) {
 				p.prompt++
 			}
 			p.small[round] = true
+		}
+		if p.slowest = max(p.slowest, s.rounds-round); s.rounds-round > replyRounds && p.lateAt != s.rounds {
+			p.lateRounds, p.lateAt = p.lateRounds+1, s.rounds
 		}
 	}
 }
@@ -91,6 +115,8 @@ func (p *path) classify(self uint32, first int, interval time.Duration) (fact, b
 	rate := float64(lost-longest) / float64(max(probeRounds-longest, 1))
 	random := math.Pow(rate, float64(longest))*float64(f.Answered) > 1e-3
 	switch tried := p.largeTried(first); {
+	case p.lateRounds >= replyRounds && (10*lost < probeRounds || p.inFlight(first, maxRounds)):
+		f.Kind, f.Millis = factSlow, (time.Duration(p.slowest) * interval).Milliseconds()
 	case tried >= 8 && bursts < 3 && !slices.Contains(p.large[:], true):
 		f.Kind, f.Sent, f.Answered = factBlackHole, tried, 0
 	case bursts >= 3 && random && 10*lost >= probeRounds && slices.Contains(p.small[:probeRounds/8], false):
@@ -148,9 +174,9 @@ func (r *Recorder) probe() {
 		}
 	}
 	r.round++
-	for len(r.surveyed) > 0 && r.surveyed[0].survey.done() {
+	for len(r.surveyed) > 0 && r.surveyed[0].survey.complete() {
 		o := r.surveyed[0]
-		r.surveyed = r.surveyed[1:]
+		r.surveyed, o.survey.done = r.surveyed[1:], true
 		r.endSurvey(o)
 	}
 	if len(r.surveyed) > 0 {
@@ -181,7 +207,7 @@ func (r *Recorder) surveyFacts(s *survey) (facts []fact) {
 	for _, p := range s.paths {
 		pair := fact{Node: r.env.Self, Peer: uint32(p.peer)}
 		f, ok := p.classify(r.env.Self, s.first, s.interval)
-		if !s.done() {
+		if !s.done {
 			f, ok = pair, !slices.Contains(p.small[:], true)
 			f.Kind, f.Millis = factSilent, (time.Duration(s.rounds) * s.interval).Milliseconds()
 		}

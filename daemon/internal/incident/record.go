@@ -40,6 +40,8 @@ type basis struct {
 	Token     int64  `json:"token_ms"`
 	Detection int64  `json:"detection_ms"`
 	Trigger   string `json:"trigger,omitempty"`
+	// Regained marks a loss of quorum that has ended.
+	Regained bool `json:"regained,omitempty"`
 
 	// Own are the facts of this node, and Others those from accounts.
 	Own    []fact `json:"own,omitempty"`

@@ -24,6 +24,9 @@ type Env struct {
 	Offload func(work, then func())
 
 	Progress func() srp.Progress
+	Laggard  func() (node totem.NodeID, newest seq.Num)
+	// Synchronizing returns the members for which the synchronization of the services waits.
+	Synchronizing func() []totem.NodeID
 	// Network, optional, provides the evidence about network faults.
 	Network transport.Inspector
 	// Multicast queues a message for [Recorder.Receive] on all members, and reports whether there was capacity.
@@ -67,7 +70,8 @@ type Recorder struct {
 
 	announced []fact // departures from the current ring
 	linksUpAt clock.Instant
-	gap       gap
+	stall     stall
+	quorum    quorumState
 	peers     map[uint32]*peerState
 	sendTimer clock.Timer
 }

@@ -47,6 +47,7 @@ func (r *Recorder) Resume(ring totem.RingID, members []totem.NodeID) {
 	}
 	r.ring, r.members, r.linksUpAt = ring, numbers(members), r.env.Turns.Now()
 	r.run.State, r.run.Ring, r.run.Members = stateRunning, ring.Seq, r.members
+	r.resumeQuorumLoss()
 	r.file.Changed()
 	r.sendSoon()
 }
