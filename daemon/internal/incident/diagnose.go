@@ -93,7 +93,12 @@ func (d *diagnosis) whyLeft(node uint32) verdict {
 			return v
 		}
 	}
-	if found := d.match(factRelayLost, func(f *fact) bool { return d.crosses(f) && (f.Node == node || f.Peer == node) }); len(found) > 0 {
+	// A node that is cut off loses its relay too, so the relay must have a cause of its own.
+	relayFailed := func(f *fact) bool {
+		_, failed := d.apply(slices.Concat(endRules, hostRules), about(f.Via))
+		return failed && d.crosses(f) && (f.Node == node || f.Peer == node)
+	}
+	if found := d.match(factRelayLost, relayFailed); len(found) > 0 {
 		return verdict{cause: ipcmsg.CauseRelayLost, facts: found}
 	}
 	reported := node == d.self || has(d.Basis.Reported, node)
