@@ -57,6 +57,9 @@ func TestSendInCallback(t *testing.T) {
 				if long || library == "stock" && load.name == "270kB" {
 					mib = load.mib
 				}
+				if library == "coroipc" && load.size < 1000 {
+					mib = min(mib, 16) // each message costs a round trip to the daemon, so 256 MiB take a quarter of an hour
+				}
 				var clients []*netns.Proc
 				for i, n := range c.Nodes[:load.nodes] {
 					group := fmt.Sprint(load.name, library, i/load.members)
