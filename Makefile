@@ -36,7 +36,7 @@ FIPS_MODULE ?= $(or $(GOFIPS140),$(if $(and $(wildcard $(shell $(GO) env GOROOT)
 FUZZTIME    ?= 10s
 DURATION    ?= 10m
 LDFLAGS     ?=
-SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE SAFE
+SIM_MODES   := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING
 # Each step is the arguments of one make.
 LONG_STEPS  ?= test-slow sim-modes sim-mutants fuzz chaos 'chaos COROSYNC_CHAOS_TRANSPORT=knet' soak compare 'bench PAGE=' microbench test-vm
 
@@ -109,7 +109,7 @@ fuzz: ## each fuzz target for FUZZTIME (default 10s)
 	    $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p || exit 1; \
 	  done; done
 
-sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages)
+sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -v -run 'TestSim$$' ./tests/sim
 
 sim-modes: ## SEEDS (default 5000) simulated clusters in each mode

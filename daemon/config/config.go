@@ -405,7 +405,7 @@ func leastSilenceMs(get func(key string) (uint32, bool)) uint32 {
 // IsParam says whether a change of key changes Params.
 func IsParam(key string) bool {
 	switch key {
-	case "totem.token_coefficient", "totem.silence_timeout", "totem.udp_segmentation", "totem.knet_compression_level", "totem.knet_compression_model":
+	case "totem.token_coefficient", "totem.quarantine", "totem.silence_timeout", "totem.udp_segmentation", "totem.knet_compression_level", "totem.knet_compression_model":
 		return true
 	}
 	for _, list := range [][]param{params, flags} {

@@ -163,7 +163,14 @@ var Schema = []Key{
 	{Name: "totem.silence_timeout", Type: u32, Default: "0", Unit: "ms", Runtime: true, Range: "1000..", Zero: true, Help: `
 		Time without any traffic from a member after which it is declared failed, even if token and consensus have not
 		expired; 0 disables this. It shortens failover after a power failure, but also removes a virtual machine that is
-		paused for longer. See TIMEOUTS. Upstream ignores the key.`},
+		paused for longer. It applies only while all members run corosync-go with the key, and not with two_node, a quorum
+		device or an external quorum provider. See TIMEOUTS. Upstream ignores the key.`},
+	{Name: "totem.quarantine", Type: str, Default: "on",
+		Values:  []string{"on", "off"},
+		Refusal: "Invalid quarantine value. Should be on or off", Help: `
+		With on, a node that keeps stalling delivery, through packet loss or repeated outages, is excluded until it has
+		responded reliably for a while, has restarted, or is needed for quorum. Set off on all nodes for tests that cut the
+		same node off repeatedly; that also ends a current quarantine. Upstream ignores the key.`},
 	{Name: "totem.fail_recv_const", Type: u32, Default: "2500", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations for which a node may miss the same message before it logs "FAILED TO RECEIVE" and
 		leaves the ring. A lower value removes a node that receives the token but no messages sooner; a higher one

@@ -55,6 +55,7 @@ type Handle struct {
 	in          input
 	bad         complaints
 	probeReply  func(from NodeID, id uint8, large bool)
+	echoReply   func(from NodeID, id uint8)
 	stats       counters
 	own         LinkStats     // of messages to all, which this node gets too
 	sent        net.SendStats // by links that are gone

@@ -192,6 +192,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		if size < probeIDsBelow && h.probeReply != nil {
 			h.probeReply(n.ID, uint8(size), size&largeProbe != 0)
 		}
+		h.echoed(n.ID, size)
 		l.mtu.Reply(int(size))
 		h.resized(l)
 		h.wake(l)

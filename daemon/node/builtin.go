@@ -91,6 +91,7 @@ func newCPG(n *Node) service.Engine {
 func newVotequorum(n *Node) service.Engine {
 	e := votequorum.New(n.env.Barrier)
 	e.CRules = n.env.CRules
+	n.votes = e
 	if n.env.Loop != nil { // otherwise clients are no processes
 		e.KnowsExtraInfo = func(pid int, then func(bool)) {
 			knows := false

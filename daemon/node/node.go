@@ -137,8 +137,9 @@ type Node struct {
 	ipc       *ipcserver.Server
 	stats     *stats.Registry
 	logWork   logWork
-	provider  *provider.Engine // nil if it is built in, or none
-	groups    *cpg.Engine      // nil until it is loaded
+	provider  *provider.Engine   // nil if it is built in, or none
+	votes     *votequorum.Engine // nil unless it is the provider
+	groups    *cpg.Engine        // nil until it is loaded
 	diagnosis diagnosis
 
 	dumpWaiters []func() // see DelayResponse
@@ -161,9 +162,10 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	}
 	n.logParameters(env.Logs.Logger("TOTEM"), c)
 	var err error
+	echo, _ := n.transport.(transport.Echoer)
 	n.driver, err = driver.New(driver.Config{
 		SRP: n.protocol(c), Members: members(c), Loop: env.Turns, Transport: n.wire(), Store: env.Store, Rand: env.Rand,
-		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Streaming: n.streaming, Egress: n.egress,
+		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Streaming: n.streaming, Egress: n.egress, Echo: echo,
 	}, ringHandler{n})
 	if err != nil {
 		return nil, err

@@ -19,6 +19,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // Options are how a run is made, not what happens in it.
@@ -186,6 +187,10 @@ func Run(seed uint64, opt Options) *Result {
 
 // RunPlan makes the run of a plan.
 func RunPlan(plan Plan, opt Options) *Result {
+	if plan.Lasting {
+		r, _ := runScenario(faults.Draw(plan.Seed), opt)
+		return r
+	}
 	c := New(plan.Seed, plan, opt)
 	c.Start()
 	c.Clients()
@@ -384,7 +389,13 @@ func (c *Cluster) Settle() {
 	if !c.runUntil(bound, c.informed) {
 		c.blame(c.outdatedNodes(), "reload", "not all nodes have read their files %v after the last fault", bound)
 	}
-	if !c.runUntil(bound, func() bool { return c.formed() && c.turns(from) }) {
+	whole := func() bool { return c.formed() && c.turns(from) }
+	if c.runUntil(bound, func() bool { return whole() || c.quarantining() }) && c.quarantining() {
+		c.awaitReadmission()
+		from = c.world.Now()
+		c.runUntil(bound, whole)
+	}
+	if !whole() {
 		c.violate("liveness", "no common ring %v after the last fault: %s", bound, c.states())
 		return
 	}

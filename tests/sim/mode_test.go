@@ -21,9 +21,10 @@ var (
 	administeredMode = seedMode{"ADMIN", NewAdministeredPlan}
 	replacedMode     = seedMode{"REPLACE", NewReplacedPlan}
 	safeMode         = seedMode{"SAFE", NewSafePlan}
+	lastingMode      = seedMode{"LASTING", NewLastingPlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

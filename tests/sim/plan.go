@@ -18,6 +18,8 @@ type Plan struct {
 	// Seed decides what chance decides during the run: delays and losses of single frames, what clients do.
 	Seed  uint64
 	Nodes int
+	// Lasting replaces all other fields by the scenario of lasting faults that Seed draws.
+	Lasting bool
 	// Transport is totem.transport, one of transports; udpu if empty.
 	Transport string
 	// Links is the number of links that the configuration has, with knet; 1 if it is 0.
@@ -90,6 +92,7 @@ type Plan struct {
 	SendJoinMs              int
 	Heartbeat               int
 	SilenceMs               int
+	NoQuarantine            bool
 }
 
 // transports are what plans choose from.
@@ -299,6 +302,9 @@ func (p *Plan) conf(id totem.NodeID) string {
 		cmp.Or(p.Transport, "udpu"), p.TokenMs[id-1])
 	if p.Key > 0 {
 		fmt.Fprintf(&b, "  crypto_cipher: aes256\n  crypto_hash: sha256\n  key: %s\n", strings.Repeat(string(rune('a'+p.Key)), 128))
+	}
+	if p.NoQuarantine {
+		b.WriteString("  quarantine: off\n")
 	}
 	if p.CancelHold {
 		b.WriteString("  cancel_token_hold_on_retransmit: yes\n")

@@ -30,7 +30,7 @@ func TestPowerCut(t *testing.T) {
 		{3, 3000, 3 * time.Second, 3900 * time.Millisecond, nil},
 		{8, 0, 13 * time.Second, 17 * time.Second, nil},
 		{8, 3000, 3 * time.Second, 4000 * time.Millisecond, nil},
-		{8, 3000, 3 * time.Second, 4300 * time.Millisecond, []int{1, 2, 3, 5, 6, 7, 8}},
+		{8, 3000, 13 * time.Second, 17 * time.Second, []int{1, 2, 3, 5, 6, 7, 8}},
 	} {
 		t.Run(fmt.Sprintf("%d nodes, %d of C/%d ms", cut.nodes, len(cut.c), cut.silenceMs), func(t *testing.T) {
 			p := patient(cut.nodes, cut.silenceMs)
@@ -86,7 +86,8 @@ func TestShortPause(t *testing.T) {
 				for i := range 20 {
 					h := c.hosts[i%p.nodes]
 					c.pauseFor(h, p.pause)
-					c.run(p.pause + 3*time.Second + time.Duration(i)*37*time.Millisecond)
+					// A node that stalls the ring for more than a twentieth of the time is quarantined.
+					c.run(24*p.pause/time.Duration(p.nodes) + 3*time.Second + time.Duration(i)*37*time.Millisecond)
 					if !c.formed() {
 						t.Fatalf("%v has paused: %s", h, c.states())
 					}

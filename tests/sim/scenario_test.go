@@ -328,7 +328,7 @@ func TestHearsButIsNotHeard(t *testing.T) {
 // see that the others have. Seed 46 of the first version found that nobody was told (3.1 does not tell either).
 func TestSynchronisationCutShort(t *testing.T) {
 	p := quiet(5)
-	p.ClientStep = 10 * time.Millisecond
+	p.ClientStep, p.NoQuarantine = 10*time.Millisecond, true
 	scenario(t, p, func(c *Cluster) {
 		late, h := c.hosts[3], c.hosts[4]
 		for k := range 25 {

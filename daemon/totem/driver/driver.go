@@ -45,6 +45,8 @@ type Config struct {
 	Store     Store
 	// Egress, optional, is what the sockets of Transport send through.
 	Egress Egress
+	// Echo, optional, probes nodes that lack the protocol extensions.
+	Echo transport.Echoer
 	// Rand is the source of chance; its seed decides a simulation.
 	Rand *rand.Rand
 	Log  logsys.Logger
@@ -109,7 +111,12 @@ func New(cfg Config, handler RingHandler) (*Driver, error) {
 	if cfg.SRP.StoredSeq, err = cfg.Store.Load(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrStore, err)
 	}
-	return join(cfg, handler, layer, srp.New(cfg.SRP, cfg.Rand, cfg.Log, layer)), nil
+	cfg.SRP.Echo = cfg.Echo != nil
+	machine := srp.New(cfg.SRP, cfg.Rand, cfg.Log, layer)
+	if cfg.Echo != nil {
+		cfg.Echo.OnEcho(machine.Echoed)
+	}
+	return join(cfg, handler, layer, machine), nil
 }
 
 // join makes a driver of the given parts.
@@ -345,6 +352,8 @@ func (d *Driver) output(o *srp.Output) {
 		if d.tokenSent != nil {
 			d.tokenSent()
 		}
+	case srp.Echo:
+		d.cfg.Echo.Echo(o.To, uint8(o.N), o.On)
 	case srp.Drain:
 		d.drained = true
 		d.cfg.Transport.Discard()

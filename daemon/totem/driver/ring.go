@@ -144,6 +144,14 @@ func (d *Driver) Members() []totem.NodeID { return d.machine.Members() }
 // State returns the state of the membership automaton.
 func (d *Driver) State() srp.State { return d.machine.State() }
 
+// Detection returns the state of the failure detector.
+func (d *Driver) Detection() srp.Detection {
+	if m, ok := d.untraced().(*srp.Machine); ok {
+		return m.Detection()
+	}
+	return srp.Detection{}
+}
+
 // Stats are the counters of all parts.
 type Stats struct {
 	SRP       srp.Stats

@@ -62,6 +62,12 @@ type Config struct {
 	CancelTokenHoldOnRetransmit bool
 	// Congestion, optional, follows the loss of messages and limits the bytes of a visit. Start.
 	Congestion Congestion
+	// Quorum, optional, lets the failure detector evict a node that stalls delivery. NoQuarantine readmits it at once
+	// [quarantine].
+	Quorum       Quorum
+	NoQuarantine bool
+	// Echo is set if the caller executes [Echo]. Start.
+	Echo bool
 
 	// StartSeq is the number before the first message and the first token of each ring. All nodes must agree; it is 0
 	// except in tests of the wrap-around. Start.
@@ -139,6 +145,8 @@ const (
 	Unheard
 	// Departure: the member From announces that it leaves. N is its wire.DepartureReason, and To the node that requested it.
 	Departure
+	// Echo: have the transport probe node To, with a full datagram if On, and pass N to [Machine.Echoed] if it replies.
+	Echo
 )
 
 // Output is something that the caller does. It does all of them in order, right after the input that caused them.

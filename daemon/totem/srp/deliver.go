@@ -80,11 +80,7 @@ func (m *Machine) sentBy(in *wire.Mcast, members nodeSet) bool {
 // store puts a copy of a received frame into the queue. It returns false if that has it already, or cannot.
 func (m *Machine) store(q *sortQueue, in *wire.Mcast, frame []byte) bool {
 	if !q.inRange(in.Seq) || q.get(in.Seq) != nil {
-		m.stats.RxDuplicate++
-		m.pace.again++
-		if in.Ring == m.ring {
-			m.congestion().Missed(in.Seq)
-		}
+		m.duplicate(frameID{in.Ring, in.Seq})
 		return false
 	}
 	m.pace.heard(in.SystemFrom)
@@ -92,6 +88,15 @@ func (m *Machine) store(q *sortQueue, in *wire.Mcast, frame []byte) bool {
 	copy(b, frame)
 	q.put(in.Seq, item{frame: b, systemFrom: in.SystemFrom, source: in.NodeID, foreign: in.Foreign})
 	return true
+}
+
+// duplicate counts a message that was retransmitted for another node.
+func (m *Machine) duplicate(id frameID) {
+	m.stats.RxDuplicate++
+	m.pace.again++
+	if id.ring == m.ring {
+		m.congestion().Missed(id.seq)
+	}
 }
 
 // foreignMcast handles a message of another ring: there is somebody to merge with.

@@ -3,6 +3,7 @@ package srp
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/earshot"
@@ -15,9 +16,14 @@ import (
 
 func (m *Machine) configureDetector() {
 	c := &m.cfg
+	var quorate func([]totem.NodeID) bool
+	if c.Quorum != nil {
+		quorate = c.Quorum.Majority
+	}
 	m.detector.Configure(detector.Config{
 		Self: c.NodeID, Nodes: c.Nodes, Off: !c.uses(ruleDetector),
-		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Silence: c.Silence,
+		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Token: c.Token, Hold: c.Hold,
+		Quorate: quorate, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
 	})
 }
 
@@ -34,7 +40,7 @@ func (m *Machine) lastRing() detector.Ring {
 
 // hear takes a JOIN, MERGE_DETECT or heartbeat.
 func (m *Machine) hear(from totem.NodeID, trailer []byte, foreign bool) {
-	if from == m.id || m.detector.Heard(m.now, from, m.memb.has(from), trailer, foreign) {
+	if from == m.id || m.isolated() || m.detector.Heard(m.now, from, m.memb.has(from), trailer, foreign) {
 		return
 	}
 	m.followClique()
@@ -51,8 +57,11 @@ func (m *Machine) hear(from totem.NodeID, trailer []byte, foreign bool) {
 
 // admits reports whether a frame of another ring may start or extend a membership change.
 func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
+	if m.isolated() {
+		return from == m.id
+	}
 	m.detector.Contacted(from)
-	return !m.detector.Refuses(from, on) && (m.proc.has(from) || !m.detector.HeldDown(from))
+	return !m.detector.Refuses(from, on) && (m.proc.has(from) || !m.detector.Barred(m.now, from))
 }
 
 // followClique applies the clique rule.
@@ -98,7 +107,7 @@ func (m *Machine) scheduleHeartbeat() {
 
 func (m *Machine) heartbeatDue() {
 	m.followClique()
-	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.state == Operational {
+	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.state == Operational && !m.isolated() {
 		m.proc.add(id)
 		m.enterGather(ReasonMergeOperational)
 		return
@@ -116,6 +125,14 @@ func (m *Machine) beginExtension() int {
 	return from
 }
 
+// offeredSilence is silence_timeout, if this node would give up quorum within it.
+func (m *Machine) offeredSilence() time.Duration {
+	if m.cfg.Silence == 0 || m.cfg.Quorum != nil && !m.cfg.Quorum.Yields() {
+		return 0
+	}
+	return m.cfg.Silence
+}
+
 // watchToken restarts silence_timeout at a token.
 func (m *Machine) watchToken() {
 	if s := &m.detector.Suspicion; s.Enabled() {
@@ -129,7 +146,7 @@ func (m *Machine) probeMembers() {
 	if !s.Enabled() {
 		return
 	}
-	// A representative without the key holds the token for longer, and a lost token is retransmitted late.
+	// A representative that does not apply the timeout yet holds the token for longer, and a lost token is retransmitted late.
 	onlyHeld := !s.Probing() && m.state == Operational && m.tokenHeld
 	if onlyHeld {
 		m.cancelHold()
@@ -149,8 +166,10 @@ func (m *Machine) probeMembers() {
 		m.stats.OperationalTokenLost++
 	}
 	if len(v.Failed) > 0 {
-		m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.cfg.Silence.Milliseconds(), list("", v.Failed))
+		m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.detector.Terms().Applied.Milliseconds(), list("", v.Failed))
 		m.failed.addAll(v.Failed)
+	}
+	if m.keepQuorum() || len(v.Failed) > 0 {
 		m.enterGather(ReasonConsensusTimeout)
 	}
 }

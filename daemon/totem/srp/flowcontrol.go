@@ -12,6 +12,8 @@ type flowState struct {
 	pace      pace          `handover:"pace"`
 	first     tokenFirst    `handover:"first"`
 	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
+	milestone milestone     `handover:"-"`
+	wasIdle   bool          `handover:"-"` // at that visit, so the token may have been held since
 }
 
 func (f *flowState) check(self totem.NodeID, members nodeSet, assert assertion) {

@@ -45,6 +45,7 @@ func (m *Machine) enterGather(why Reason) {
 	excluded := m.detector.Clique().Shut
 	m.proc.addAll(excluded)
 	m.failed.addAll(excluded)
+	m.keepQuorum()
 	m.detector.Gathering(m.now)
 	if s := &m.detector.Suspicion; s.Enabled() && !s.Probing() {
 		m.start(timerSilence, 0)
@@ -177,6 +178,10 @@ func (m *Machine) receiveJoin(frame []byte) {
 	case p.includes(m.id):
 		m.detector.Acknowledged(p.from)
 	}
+	m.detector.Proposed(p.from, j.RingSeq, m.ring.Seq)
+	if p.failed.has(m.id) {
+		m.withdrawn(p.from)
+	}
 	if m.admits(p.from, totem.RingID{}) {
 		m.weighJoin(j, p)
 		m.forecast.heard.add(p.from) // last, since it may have begun this GATHER
@@ -256,9 +261,16 @@ func (m *Machine) adopt(p *proposal) bool {
 	if early && m.cfg.uses(ruleIgnoreEarlyRejection) && p.failed.has(m.id) && !m.memb.has(p.from) {
 		return false
 	}
+	if m.accusesHealthier(p) {
+		m.failed.add(p.from)
+		return true
+	}
 	for _, id := range p.proc {
 		if !p.failed.has(id) {
 			m.detector.Named(id)
+		}
+		if p.includes(id) && !m.proc.has(id) {
+			m.detector.Readmit(id, "another node has admitted it")
 		}
 	}
 	return m.merge(m.id, p)
@@ -291,6 +303,7 @@ func (m *Machine) consensusExpired() {
 		m.startToken()
 		return
 	}
+	m.excuseHealthy()
 	m.failDissenters()
 	m.enterGather(ReasonConsensusTimeout)
 }

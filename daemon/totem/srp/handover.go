@@ -38,6 +38,7 @@ type deadlines struct {
 	probe      *clock.Instant `handover:"probe"`
 	silence    *clock.Instant `handover:"silence"`
 	cancel     *clock.Instant `handover:"hold_cancel,optional"`
+	round      *clock.Instant `handover:"-"` // the detector restarts its probes
 }
 
 func (d *deadlines) byTimer() [numTimers]**clock.Instant {
@@ -45,7 +46,7 @@ func (d *deadlines) byTimer() [numTimers]**clock.Instant {
 		timerToken: &d.token, timerWarning: &d.warning, timerRetransmit: &d.retransmit, timerHold: &d.hold,
 		timerJoin: &d.join, timerSendJoin: &d.sendJoin, timerConsensus: &d.consensus, timerMerge: &d.merge,
 		timerPause: &d.pause, timerHeartbeat: &d.heartbeat, timerCall: &d.probe, timerSilence: &d.silence,
-		timerCancel: &d.cancel,
+		timerCancel: &d.cancel, timerProbe: &d.round,
 	}
 }
 
@@ -55,12 +56,16 @@ func (m *Machine) Hand(s *handover.State) {
 	saved := savedMachine{Machine: *m}
 	if s.Saving() {
 		saved.saveTimers()
+		saved.first.visits = 0 // the successor may have other terms to announce
 	}
 	if s.Value("machine", &saved); !s.Restored() {
 		return
 	}
 	saved.restoreTimers()
 	*m = saved.Machine
+	m.first.visits = 0
+	m.detector.Members(m.memb, m.memb)
+	m.detector.Progress(m.now, m.tokenHeld)
 	m.checkRestored(s)
 }
 

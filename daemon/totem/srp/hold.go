@@ -72,6 +72,9 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		return
 	}
 	if c.Ring.Seq == 0 {
+		if trailer := frame[wire.HoldCancelLen:]; m.receiveSlice(trailer, c.Foreign) || m.receiveProbe(c.NodeID, trailer, c.Foreign) {
+			return
+		}
 		if m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {
 			return
 		}
@@ -97,6 +100,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 
 func (m *Machine) holdCancelled() {
 	m.seqUnchanged = 0
+	m.detector.Waiting(m.now)
 	if m.isRep() {
 		m.retransmitExpired()
 	} else if m.cfg.Adapt && m.state == Operational {

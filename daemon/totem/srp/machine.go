@@ -29,6 +29,7 @@ type Machine struct {
 	recoveryState `handover:",inline"`
 	flowState     `handover:",inline"`
 	detector      detector.Detector `handover:",inline"`
+	slices        sliceState        `handover:"-"`
 	forecast      forecast          `handover:",inline"`
 
 	started         bool `handover:"started"`
@@ -129,12 +130,21 @@ func (m *Machine) begin(now clock.Instant) bool {
 // end finishes an input.
 func (m *Machine) end() {
 	m.tellRemaining()
+	m.timers[timerProbe] = m.detector.NextRound(m.now)
 	if m.cfg.Check {
 		m.check()
 	}
 }
 
-func (m *Machine) emit(o Output) { m.outputs = append(m.outputs, o) }
+func (m *Machine) emit(o Output) {
+	if o.Kind == Multicast && m.isolated() && !m.left {
+		if !o.Loop {
+			return
+		}
+		o.Kind, o.To = Unicast, m.id
+	}
+	m.outputs = append(m.outputs, o)
+}
 
 // controlFrame returns a copy of a control frame that lives as long as the outputs do.
 func (m *Machine) controlFrame(frame []byte) []byte {
@@ -205,7 +215,7 @@ func (m *Machine) Reconfigure(cfg Config) {
 	old := &m.cfg
 	cfg.NodeID, cfg.StoredSeq, cfg.NetMTU, cfg.StartSeq = old.NodeID, old.StoredSeq, old.NetMTU, old.StartSeq
 	cfg.HeartbeatFailuresAllowed, cfg.MaxNetworkDelay = old.HeartbeatFailuresAllowed, old.MaxNetworkDelay
-	cfg.Congestion = old.Congestion
+	cfg.Congestion, cfg.Echo = old.Congestion, old.Echo
 	cfg.normalize()
 	m.cfg = cfg
 	m.configureDetector()

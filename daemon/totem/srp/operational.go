@@ -41,6 +41,7 @@ func (m *Machine) enterOperational() {
 	}
 
 	m.detector.Installed(m.now, m.newMemb, m.failed)
+	m.detector.Members(m.newMemb, m.trans)
 	m.forecast.installed(m.newMemb)
 	m.installQueue()
 	m.recoveryState.end(m.ring)

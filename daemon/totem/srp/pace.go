@@ -77,6 +77,7 @@ type pace struct {
 	last   time.Duration `handover:"last"`  // the same of the period before
 	period uint32        `handover:"period"`
 	calm   bool          `handover:"calm"`
+	drift  drift         `handover:"-"`
 }
 
 // windows returns how many messages may be sent in one visit and in one rotation.
@@ -186,7 +187,7 @@ func (p *pace) measure(token uint32, rotation time.Duration, members int) {
 	if p.period == 0 {
 		every /= 16 // a ring may begin with much to send
 	}
-	p.calm = token%every >= every-min(uint32(calmRotations*members), every/8)
+	p.calm = token%every >= every-min(uint32(calmRotations*members), every/8) || p.drift.probes > 0
 	if rotation <= 0 {
 		return
 	}

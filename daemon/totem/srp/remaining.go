@@ -118,6 +118,7 @@ func (m *Machine) missed(ring totem.RingID) bool {
 func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
 	if m.isFellow(from) && m.missed(ring) {
 		m.forecast.heardOn(ring, from)
+		m.withdrawn(from)
 	}
 }
 

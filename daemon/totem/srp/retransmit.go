@@ -1,6 +1,8 @@
 package srp
 
 import (
+	"slices"
+
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -40,8 +42,8 @@ func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uin
 		}
 	}
 	served := uint32(0)
-	kept := t.RTR[:0]
-	for _, r := range t.RTR {
+	kept, wanted := t.RTR[:0], m.slices.wanted[:0]
+	for i, r := range t.RTR {
 		if r.Ring != m.ring || !q.inRange(r.Seq) || t.Seq.Sub(r.Seq) >= queueSize {
 			continue
 		}
@@ -50,21 +52,21 @@ func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uin
 			it = q.get(r.Seq)
 		}
 		if it == nil {
-			kept = append(kept, r)
+			kept, wanted = append(kept, r), append(wanted, m.slices.wanted[i])
 			continue
 		}
-		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
+		size := m.retransmit(r.Seq, it, m.slices.wanted[i])
 		kind := Relayed
 		if it.resent || it.source == m.id {
 			kind = Repeated
 		}
-		m.congestion().Sending(r.Seq, len(it.frame), kind)
+		m.congestion().Sending(r.Seq, size, kind)
 		it.resent = true
 		m.stats.McastRetx++
 		m.stats.McastRx++
 		served++
 	}
-	t.RTR = kept
+	t.RTR, m.slices.wanted = kept, wanted
 	return served
 }
 
@@ -83,13 +85,13 @@ func (m *Machine) request(t *wire.Token, q *sortQueue) {
 		if q.get(s) != nil || q.miss(s) < visits {
 			continue
 		}
-		listed := false
-		for i := range t.RTR {
-			listed = listed || t.RTR[i].Seq == s
-		}
-		if !listed {
+		wanted := m.slices.missing(frameID{m.ring, s})
+		if i := slices.IndexFunc(t.RTR, func(r wire.RTR) bool { return r.Seq == s }); i < 0 {
+			m.slices.wanted = append(m.slices.wanted, wanted)
 			t.RTR = append(t.RTR, wire.RTR{Ring: m.ring, Seq: s})
 			m.stats.RetransRequest++
+		} else if m.slices.wanted[i] != wire.WholeFrame {
+			m.slices.wanted[i] |= wanted
 		}
 	}
 }

@@ -37,6 +37,8 @@ const (
 	// ruleSafeDelivery: a safe message waits until all members have it, and the messages of an abandoned recovery are kept,
 	// because a member that completed it may have delivered them as safe.
 	ruleSafeDelivery
+	// ruleSlices: a large frame is retransmitted in slices, which receivers collect.
+	ruleSlices
 )
 
 // uses reports whether a rule is in force.

@@ -23,6 +23,7 @@ const (
 	timerCall                    // next sign of life where not all hear each other
 	timerSilence                 // next step of silence_timeout
 	timerCancel                  // a TOKEN_HOLD_CANCEL is repeated
+	timerProbe                   // next round of the probes that find the cause of a stall
 	numTimers
 )
 
@@ -159,6 +160,8 @@ func (m *Machine) expire(which timer) {
 		m.heartbeatDue()
 	case timerSilence:
 		m.probeMembers()
+	case timerProbe:
+		m.probeRound()
 	case timerCancel:
 		m.repeatHoldCancel()
 	case timerPause:

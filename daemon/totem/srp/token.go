@@ -45,13 +45,19 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 
 	m.src.Flush()
+	m.slices.visit(t, frame, m.aru)
 	previousARU := m.lastARU
 	m.lastARU = t.ARU
 	backlog := m.backlog()
 	m.visits.record(m.now, backlog)
 	members := len(m.membersOnRing())
 	m.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.tokenTimeout())
-	m.pace.visit(&m.cfg, t, m.sinceToken(m.now), members, backlog, &m.flow)
+	rotation := m.sinceToken(m.now)
+	if m.cfg.Adapt && !m.wasIdle {
+		m.pace.age(rotation, t.FCC == 0)
+	}
+	m.wasIdle = m.tokenHeld
+	m.pace.visit(&m.cfg, t, rotation, members, backlog, &m.flow)
 	visit, window := m.pace.windows(&m.cfg)
 	allowed := m.flow.allowed(&m.cfg, t, visit, window, members, backlog)
 	if allowed > 1 && m.cfg.buggify("one message per visit") {
@@ -98,6 +104,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	m.tellTokenFirst()
 	if m.state == Operational {
 		m.deliver()
+		m.noteProgress(t, sent)
 	}
 	m.startToken()
 	m.startRetransmit()
@@ -138,6 +145,9 @@ func (m *Machine) passToken(t *wire.Token, forward bool) {
 	t.Target = m.target
 	from := len(m.control)
 	m.control = t.Append(m.control)
+	if len(t.RTR) > 0 && m.cfg.usesSlices() {
+		m.control = wire.AppendSliceSets(m.control, m.slices.wanted)
+	}
 	m.sendToken(m.controlFrom(from), forward)
 	if forward {
 		m.stats.OrfTokenTx++

@@ -42,6 +42,9 @@ func (m *Machine) tellTokenFirst() {
 	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 || m.waitingTransAck {
 		return
 	}
+	if m.detector.Offer(m.offeredSilence()) {
+		m.first.visits = 0
+	}
 	m.first.visits++
 	n := m.first.visits
 	for n%8 == 0 {
@@ -51,7 +54,7 @@ func (m *Machine) tellTokenFirst() {
 		return
 	}
 	from := m.beginExtension()
-	m.control = wire.AppendTokenFirst(m.control, m.ring)
+	m.control = m.detector.Terms().Append(wire.AppendTokenFirst(m.control, m.ring))
 	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
 }
 
@@ -60,6 +63,9 @@ func (m *Machine) hearTokenFirst(from totem.NodeID, frame []byte, n int, foreign
 	ring, ok := wire.ParseTokenFirst(frame, n, foreign)
 	if ok && m.cfg.Adapt && ring == m.ring && from != m.id && m.membersOnRing().has(from) {
 		m.first.able.add(from)
+		if terms, present := wire.ParseTerms(frame[n:], foreign); m.detector.Announced(from, terms, present) {
+			m.first.visits = 0
+		}
 	}
 	return ok
 }

@@ -98,6 +98,14 @@ type Sizer interface {
 	FrameSize() int
 }
 
+// Echoer is a transport that can probe a node of any implementation.
+type Echoer interface {
+	// Echo requests a reply. id is below 32. A large request fills a datagram.
+	Echo(to totem.NodeID, id uint8, large bool)
+	// OnEcho sets the function that receives the replies. It must not call the transport.
+	OnEcho(fn func(from totem.NodeID, id uint8))
+}
+
 // Stats are the counters of a transport. Each counts datagrams unless it says otherwise.
 type Stats struct {
 	TxDatagrams, TxBytes uint64

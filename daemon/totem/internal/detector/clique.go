@@ -27,12 +27,21 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 // it has been unchanged for a merge interval. Its end takes effect at once.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
+	if slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
+		a = earshot.Apart{}
+	}
 	if !slices.Equal(a.Shut, d.proposed) {
 		d.proposed, d.proposedAt = a.Shut, now
 	}
 	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge {
 		d.verdict = a
 	}
+}
+
+// excludesHealthier reports whether a clique would cost a healthy node its membership because of a culprit. The links of a
+// lossy node fail at random, which looks like a partial partition for a moment.
+func (d *Detector) excludesHealthier(a *earshot.Apart, culprit totem.NodeID) bool {
+	return d.Culprit(culprit) && slices.ContainsFunc(a.Shut, func(id totem.NodeID) bool { return !d.Culprit(id) && d.Healthier(id, culprit) })
 }
 
 // Clique returns the result of Update. It excludes nobody unless there is a partial partition.
@@ -55,7 +64,7 @@ func (d *Detector) Refuses(from totem.NodeID, on totem.RingID) bool {
 // which an excluded C node would answer.
 func (d *Detector) Invitation(now clock.Instant, ring Ring) totem.NodeID {
 	for _, id := range d.verdict.With {
-		if !ring.has(id) && d.matrix.Calls(now, id) && !d.HeldDown(id) {
+		if !ring.has(id) && d.matrix.Calls(now, id) && !d.Barred(now, id) {
 			return id
 		}
 	}
@@ -81,7 +90,7 @@ func (d *Detector) NextHeartbeat(now clock.Instant, ring Ring) time.Duration {
 }
 
 // MergeInterval returns the time until the next MERGE_DETECT. It grows while nothing arrives from outside the ring: if this
-// node only sends, each MERGE_DETECT interrupts the ring of C nodes, which have no hold-down.
+// node only sends, each MERGE_DETECT interrupts the ring of C nodes, which have no quarantine.
 func (d *Detector) MergeInterval(members []totem.NodeID) time.Duration {
 	if d.cfg.Off || !d.matrix.Missing(members) {
 		return d.cfg.Merge

@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,8 +15,14 @@ import (
 type Config struct {
 	Self totem.NodeID
 	// Nodes are those of the nodelist, in ascending order.
-	Nodes                                     []totem.NodeID
-	Join, SendJoin, Consensus, Merge, Silence time.Duration
+	Nodes                                         []totem.NodeID
+	Token, Hold, Join, SendJoin, Consensus, Merge time.Duration
+	// Quorate reports whether some nodes are the only ones that can have quorum. If it is nil, no node is blamed for a stall.
+	Quorate func(nodes []totem.NodeID) bool
+	// Echo is set if the transport can probe nodes that do not reply themselves.
+	Echo         bool
+	NoQuarantine bool
+	Logf         func(format string, args ...any)
 	// Off makes the detector send nothing and advise nothing, like upstream.
 	Off bool
 }
@@ -43,7 +50,9 @@ type Detector struct {
 	// unanswered counts the MERGE_DETECTs since the last frame from outside the ring.
 	unanswered int `handover:"unanswered"`
 
-	holdDown holdDown `handover:"holdDown,optional"`
+	quarantine quarantine `handover:"holdDown,optional"`
+	terms      terms      `handover:"terms,optional"`
+	progress   progress   `handover:"-"`
 	// Suspicion restarts in a successor process, as after any stall.
 	Suspicion Suspicion `handover:"-"`
 
@@ -52,19 +61,17 @@ type Detector struct {
 
 // Configure sets the parameters, at the start and after a reload.
 func (d *Detector) Configure(cfg Config) {
-	if cfg.Off {
-		cfg.Silence = 0
-	}
 	d.matrix.Self = cfg.Self
 	d.matrix.Listen(max(cfg.Merge, cfg.Join+cfg.SendJoin), cfg.Consensus)
 	d.matrix.Expect(cfg.Nodes, d.cfg.Nodes)
 	for _, id := range d.cfg.Nodes {
 		if !slices.Contains(cfg.Nodes, id) {
 			d.Withdrew(id)
+			d.forget(id, "it was removed from the nodelist")
 		}
 	}
 	d.cfg = cfg
-	d.Suspicion.configure(cfg)
+	d.applyTerms()
 }
 
 // Running reports the time of an input, and that of the one before. A long gap in the heartbeat timer is a stall of this
@@ -78,6 +85,9 @@ func (d *Detector) Running(now, before clock.Instant) {
 // Heard takes a membership frame or heartbeat of another node, and its trailer. It reports whether that is a [wire.Suspicion].
 func (d *Detector) Heard(now clock.Instant, from totem.NodeID, member bool, trailer []byte, foreign bool) (suspicion bool) {
 	if d.cfg.Off {
+		return false
+	}
+	if !member && d.Quarantined(now, from) {
 		return false
 	}
 	if !member {
@@ -98,18 +108,24 @@ func (d *Detector) Named(id totem.NodeID) {
 // Left takes a node that has announced its departure. What is known of it does not apply to its next process.
 func (d *Detector) Left(id totem.NodeID) {
 	d.matrix.Forget(id)
+	d.forget(id, "it has exited")
+	d.terms.replying = without(d.terms.replying, id)
 	d.Withdrew(id)
 }
 
 // Gathering reports that the owner has begun to send JOINs, which count as heartbeats.
-func (d *Detector) Gathering(now clock.Instant) { d.matrix.Call(now, !d.cfg.Off) }
+func (d *Detector) Gathering(now clock.Instant) {
+	d.quarantine.started = cmp.Or(d.quarantine.started, now)
+	d.matrix.Call(now, !d.cfg.Off)
+	d.Waiting(now)
+}
 
 // Installed reports a new ring, and the nodes that were declared failed on the way to it.
 func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) {
 	for _, id := range members {
 		d.matrix.Know(id)
 	}
-	d.holdDown.installed(now, members, failed)
+	d.quarantine.installed(now, members, failed)
 	d.Suspicion.installed()
 }
 
@@ -118,6 +134,7 @@ func (d *Detector) Check(ring Ring, assert func(ok bool, what string)) {
 	assert(!slices.Contains(d.verdict.Shut, d.cfg.Self), "this node excludes itself")
 	assert(!slices.ContainsFunc(d.verdict.Shut, func(id totem.NodeID) bool { return slices.Contains(d.verdict.With, id) }),
 		"a node is both in the clique and excluded")
-	assert(!slices.ContainsFunc(d.holdDown.held, ring.has), "a member is in hold-down")
+	assert(!slices.ContainsFunc(d.quarantine.held, ring.has), "a member has not shown that it receives")
+	assert(d.quarantine.find(d.cfg.Self) == nil, "this node blames itself")
 	assert(!slices.Contains(d.Suspicion.lost, d.cfg.Self), "this node suspects itself")
 }

@@ -19,7 +19,8 @@ type ids = []totem.NodeID
 
 func newDetector(silence time.Duration, nodes ...totem.NodeID) *Detector {
 	d := new(Detector)
-	d.Configure(Config{Self: 1, Nodes: nodes, Join: 50 * ms, Merge: 200 * ms, Consensus: 1200 * ms, Silence: silence})
+	d.Configure(Config{Self: 1, Nodes: nodes, Join: 50 * ms, Merge: 200 * ms, Consensus: 1200 * ms})
+	d.Offer(silence)
 	return d
 }
 
@@ -76,7 +77,7 @@ func TestHoldDown(t *testing.T) {
 		d := newDetector(0, 1, 2, 3)
 		row.before(d)
 		d.Installed(start, ids{1, 2}, ids{3})
-		if row.after(d); d.HeldDown(3) != row.held {
+		if row.after(d); d.Barred(start, 3) != row.held {
 			t.Errorf("%s: held down: %v", name, !row.held)
 		}
 	}

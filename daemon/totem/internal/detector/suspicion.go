@@ -23,6 +23,7 @@ type Suspicion struct {
 	self    totem.NodeID
 	nodes   []totem.NodeID
 	timeout time.Duration
+	terms   terms
 	// joinLead is how long a node that sends no heartbeats has for its JOIN before it is presumed lost.
 	joinLead time.Duration
 
@@ -59,11 +60,11 @@ type Verdict struct {
 	Next clock.Instant
 }
 
-func (s *Suspicion) configure(cfg Config) {
-	if cfg.Silence != s.timeout {
+func (s *Suspicion) configure(cfg Config, timeout time.Duration, t terms) {
+	if timeout != s.timeout {
 		s.since, s.lost = 0, nil
 	}
-	s.self, s.nodes, s.timeout = cfg.Self, cfg.Nodes, cfg.Silence
+	s.self, s.nodes, s.timeout, s.terms = cfg.Self, cfg.Nodes, timeout, t
 	s.joinLead = min(max(cfg.SendJoin+2*cfg.Join, s.tenths(2)), s.tenths(4))
 }
 
@@ -145,7 +146,8 @@ func (s *Suspicion) Tick(now clock.Instant, watched []totem.NodeID, committing b
 	}
 	for i := range s.peers {
 		p := &s.peers[i]
-		p.excused = p.excused || committing && p.reportedAt == 0
+		member := s.terms.of(p.id)
+		p.excused = p.excused || committing && p.reportedAt == 0 && member == nil
 		if !slices.Contains(watched, p.id) {
 			p.watchedAt = 0
 			continue
@@ -160,10 +162,11 @@ func (s *Suspicion) Tick(now clock.Instant, watched []totem.NodeID, committing b
 		if refuted {
 			continue
 		}
-		if v.Gather = true; reached(lostAt) {
+		yields := member == nil || member.applied != 0 && member.applied <= s.timeout
+		if v.Gather = v.Gather || yields; reached(lostAt) {
 			s.lost = append(s.lost, p.id)
 		}
-		if reached(silentFrom.Add(s.timeout)) && confirmed {
+		if reached(silentFrom.Add(s.timeout)) && confirmed && yields {
 			v.Failed = append(v.Failed, p.id)
 		}
 	}

@@ -171,6 +171,16 @@ func (t *Transport) Send(batch []transport.Packet) {
 	t.out = t.out[:0]
 }
 
+// Echo implements transport.Echoer.
+func (t *Transport) Echo(to totem.NodeID, id uint8, large bool) {
+	t.handle.Echo(knet.NodeID(to), id, large)
+}
+
+// OnEcho implements transport.Echoer.
+func (t *Transport) OnEcho(fn func(from totem.NodeID, id uint8)) {
+	t.handle.OnEcho(func(from knet.NodeID, id uint8) { fn(totem.NodeID(from), id) })
+}
+
 // FrameSize implements transport.Sizer.
 func (t *Transport) FrameSize() int { return t.handle.Whole() }
 

@@ -1,0 +1,23 @@
+package node
+
+import (
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// quorumRules implements srp.Quorum. The decisions of an external provider cannot be predicted.
+type quorumRules struct{ n *Node }
+
+func (q quorumRules) Majority(nodes []totem.NodeID) bool {
+	if q.n.votes != nil {
+		return q.n.votes.Majority(nodes)
+	}
+	c := q.n.config
+	return c.Quorum.Provider == "" && len(c.Nodes) > 0 && 2*len(nodes) > len(c.Nodes)
+}
+
+func (q quorumRules) Yields() bool {
+	if q.n.votes != nil {
+		return q.n.votes.Yields()
+	}
+	return q.n.config.Quorum.Provider == ""
+}

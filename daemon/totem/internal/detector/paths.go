@@ -1,0 +1,105 @@
+package detector
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+const (
+	// window is the number of rounds of probes that are remembered.
+	window = 64
+	// Rounds is the modulus of the round number on the wire.
+	Rounds = 32
+
+	// A path is poor if it misses twice as many probes as the worst path to the best quorum, and poorMargin more. Loss that
+	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion.
+	poorMargin, suspectMargin = 8, 4
+	// stalledMargin applies when a stall outlasts the token timeout while a quorum misses nothing. An overloaded link drops
+	// the bursts of the ring, but few probes.
+	stalledMargin = 2
+)
+
+// path is what probes show of another node.
+type path struct {
+	id totem.NodeID
+	// Bit i stands for the probe of i rounds ago. missed has those whose reply is overdue.
+	sent, answered, missed uint64
+	// alive has the rounds in which any reply arrived, however late.
+	alive uint64
+
+	report     wire.Health
+	reportedAt clock.Instant
+}
+
+func (p *path) misses() int { return bits.OnesCount64(p.missed) }
+
+func (p *path) worseThan(misses, margin int) bool { return p.misses() >= 2*misses+margin }
+
+// latest is the mask of the last n rounds.
+func latest(n int) uint64 { return 1<<max(n, 0) - 1 }
+
+// intermittent reports whether the node has replied and then missed a probe in the last n rounds, unlike one that is paused
+// or cut off.
+func (p *path) intermittent(n int) bool { return p.missed&latest(bits.Len64(p.alive&latest(n))-1) != 0 }
+
+// paths measures the round trips to the nodes that are being probed.
+type paths struct {
+	all   []*path // by ID
+	round uint8
+	// baseline is the number of misses of the worst path to the best quorum; window if there is no quorum.
+	baseline int
+	poor     []totem.NodeID
+}
+
+func (t *paths) find(id totem.NodeID) *path {
+	if i, ok := slices.BinarySearchFunc(t.all, id, func(p *path, id totem.NodeID) int { return cmp.Compare(p.id, id) }); ok {
+		return t.all[i]
+	}
+	return nil
+}
+
+// begin starts a round of probes to nodes, which are in ascending order. Replies are overdue after patience rounds.
+func (t *paths) begin(nodes []totem.NodeID, patience int) {
+	all := make([]*path, len(nodes))
+	for i, id := range nodes {
+		p := t.find(id)
+		if p == nil {
+			p = &path{id: id}
+		}
+		p.sent, p.answered, p.alive = p.sent<<1|1, p.answered<<1, p.alive<<1
+		p.missed = p.sent &^ p.answered &^ latest(patience)
+		all[i] = p
+	}
+	t.all, t.round = all, (t.round+1)%Rounds
+}
+
+func (t *paths) reply(from totem.NodeID, round uint8, patience int) {
+	if p := t.find(from); p != nil {
+		p.answered |= p.sent & latest(patience) & (1 << ((t.round - round) % Rounds))
+		p.alive |= 1
+	}
+}
+
+// compare finds the poor paths. quorate reports whether some other nodes have quorum together with this one.
+func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID) bool) {
+	t.baseline, t.poor = 0, t.poor[:0]
+	var best []totem.NodeID
+	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
+		if p.answered>>patience != 0 && !quorate(best) {
+			best, t.baseline = append(best, p.id), p.misses()
+		}
+	}
+	if !quorate(best) {
+		t.baseline = window
+	}
+	for _, p := range t.all {
+		if p.worseThan(t.baseline, margin) {
+			t.poor = append(t.poor, p.id)
+		}
+	}
+}

@@ -1,0 +1,295 @@
+package detector
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// This file finds the node that stalls delivery. Nothing is sent while the ring makes progress. During a stall all nodes
+// probe each other, and the lost time is charged to those that a quorum finds to respond poorly.
+
+const (
+	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is charged.
+	probeAfter  = 300 * time.Millisecond
+	chargeAfter = 500 * time.Millisecond
+	// late is the delay beyond which a reply, or this node's own timer, is of no use to a ring.
+	late = time.Second
+	// grace lets upstream's timeouts expire first when a node has simply died.
+	grace = 500 * time.Millisecond
+)
+
+// progress restarts in a successor process.
+type progress struct {
+	// since is the last progress. While idle, nothing waits for delivery.
+	since clock.Instant
+	idle  bool
+
+	probeUntil clock.Instant
+	roundAt    clock.Instant // of the last round; 0 while there are none
+	paths      paths
+	// culprits are the poor nodes that a quorum confirms.
+	culprits []totem.NodeID
+
+	// uncharged is stalled time for which no culprit is known yet. The last stall counts from stallFrom to stallTo.
+	uncharged          time.Duration
+	stallFrom, stallTo clock.Instant
+}
+
+// detection is the time that upstream needs to remove a dead node.
+func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
+
+// interval is that of the probes. The window fits into the detection time, unless a node would have to send more than 200
+// probes per second. Beyond ten nodes and with the default timeouts, it sends 100.
+func (c *Config) interval() time.Duration {
+	least := time.Duration(max(len(c.Nodes), 5)) * 5 * time.Millisecond
+	return min(max(c.detection()/80, least), max(2*least, 100*time.Millisecond))
+}
+
+// patience is the number of rounds after which a reply is too late for a usable ring.
+func (c *Config) patience() int {
+	return min(max(int(min(late, c.Token/2)/c.interval()), 2), Rounds*3/4)
+}
+
+// Progress reports that all members have received further messages, or all that there are.
+func (d *Detector) Progress(now clock.Instant, idle bool) {
+	if d.progress.roundAt != 0 {
+		d.countStall(now)
+	}
+	d.progress.since, d.progress.idle = now, idle
+}
+
+// Waiting reports that the ring is no longer idle. The time for which the token may be held is no stall.
+func (d *Detector) Waiting(now clock.Instant) {
+	if p := &d.progress; p.idle || p.since == 0 {
+		p.since, p.idle = max(min(now, p.since.Add(d.cfg.Hold)), d.quarantine.started), false
+	}
+}
+
+func (d *Detector) stallsAt() clock.Instant {
+	if d.progress.idle {
+		return d.progress.since.Add(max(d.cfg.Token/2, 2*d.cfg.Hold))
+	}
+	return d.progress.since.Add(probeAfter)
+}
+
+func (d *Detector) countStall(now clock.Instant) {
+	p := &d.progress
+	if p.idle || now.Sub(p.since) < chargeAfter {
+		return
+	}
+	// A culprit is identified within one token timeout or little more. Time beyond that had another cause.
+	p.uncharged = min(p.uncharged+now.Sub(max(p.since, p.stallTo)), d.cfg.Token+2*late)
+	p.stallFrom, p.stallTo = p.since, now
+}
+
+// NextRound returns when Round is due.
+func (d *Detector) NextRound(now clock.Instant) clock.Instant {
+	switch p := &d.progress; {
+	case p.roundAt != 0:
+		return p.roundAt.Add(d.cfg.interval())
+	case d.cfg.Off || p.since == 0:
+		return clock.Never
+	case now < p.probeUntil || d.quarantine.active():
+		return now
+	}
+	return d.stallsAt()
+}
+
+// Advice is the result of a Round.
+type Advice struct {
+	// Probe are the nodes to send a probe with the number Round to.
+	Probe []totem.NodeID
+	Round uint8
+	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
+	// probes, so that they do not add to a congestion that affects all nodes.
+	Large bool
+	// Failed have stalled delivery for as long as a dead node does.
+	Failed []totem.NodeID
+}
+
+// Round evaluates the probes so far. tokenAt is the last token, and candidates are the members, or those of the ring being formed.
+func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) Advice {
+	p, interval := &d.progress, d.cfg.interval()
+	if now.Sub(d.NextRound(now)) > late {
+		p.since = now // this node was paused, and has observed nothing
+	}
+	if now >= d.stallsAt() {
+		p.probeUntil = now.Add(window * interval)
+	}
+	if now >= p.probeUntil && !d.quarantine.active() {
+		*p = progress{since: p.since, idle: p.idle}
+		return Advice{}
+	}
+	p.roundAt = now
+	targets := d.targets(candidates)
+	p.paths.begin(targets, d.cfg.patience())
+	margin := poorMargin
+	if !p.idle && now.Sub(p.since) >= d.cfg.Token && p.paths.baseline == 0 {
+		margin = stalledMargin
+	}
+	p.paths.compare(d.cfg.patience(), margin, d.quorateWith)
+	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
+	d.countStall(now)
+	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
+	d.review(now)
+	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
+	return Advice{Probe: targets, Round: p.paths.round, Large: troubled && len(targets) > 1 && p.paths.baseline < suspectMargin, Failed: failed}
+}
+
+// targets omits the nodes that would not reply even if they were healthy.
+func (d *Detector) targets(candidates []totem.NodeID) []totem.NodeID {
+	var targets []totem.NodeID
+	for _, id := range slices.Concat(candidates, d.quarantine.onProbation(), d.quarantine.excludedBy) {
+		if id != d.cfg.Self && (d.cfg.Echo || d.Replies(id)) {
+			targets = with(targets, id)
+		}
+	}
+	return targets
+}
+
+func (d *Detector) quorateWith(others []totem.NodeID) bool {
+	return d.cfg.Quorate != nil && d.cfg.Quorate(append(slices.Clip(others), d.cfg.Self))
+}
+
+func (d *Detector) current(now clock.Instant, p *path) bool {
+	return p.reportedAt != 0 && now.Sub(p.reportedAt) <= time.Duration(d.cfg.patience())*d.cfg.interval()
+}
+
+// confirmed reports whether a quorum finds a node poor. Nodes that send no reports are taken to agree. So two nodes with a
+// bad path between them can accuse each other, and then the lower ID stays.
+func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
+	t := &d.progress.paths
+	var witnesses, abstaining []totem.NodeID
+	for _, p := range t.all {
+		switch {
+		case p.answered == 0 || slices.Contains(t.poor, p.id):
+		case !d.Replies(p.id):
+			abstaining = append(abstaining, p.id)
+		case d.current(now, p) && slices.Contains(p.report.Poor, id):
+			witnesses = append(witnesses, p.id)
+		}
+	}
+	if id > d.cfg.Self || !slices.Contains(t.find(id).report.Poor, d.cfg.Self) {
+		witnesses = append(witnesses, abstaining...)
+	}
+	return d.quorateWith(witnesses)
+}
+
+// blame charges the last stall to the culprits that missed most probes during it. It returns those whose time is up.
+func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
+	p := &d.progress
+	rounds := int(now.Sub(p.stallFrom)/d.cfg.interval()) + 1
+	during := latest(rounds) &^ latest(int(now.Sub(p.stallTo)/d.cfg.interval()))
+	misses := func(id totem.NodeID) int {
+		if path := p.paths.find(id); path != nil && slices.Contains(candidates, id) {
+			return bits.OnesCount64(path.missed & during)
+		}
+		return 0
+	}
+	most := 0
+	for _, id := range candidates {
+		most = max(most, misses(id))
+	}
+	if during == 0 {
+		p.uncharged = 0
+	}
+	lost, stall := p.uncharged, p.stallTo.Sub(p.stallFrom)
+	for _, id := range p.culprits {
+		if lost == 0 || 2*misses(id) <= most {
+			continue
+		}
+		p.uncharged = 0
+		r := d.quarantine.record(id)
+		r.charge(now, p.stallFrom, lost)
+		lasts := p.stallTo == now
+		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
+		if repeated || lasts && stall >= d.cfg.Token && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
+			d.impose(now, r, candidates)
+		}
+		if lasts && stall >= d.cfg.detection()+grace && now.Sub(r.blamedAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+			failed = append(failed, id)
+		}
+	}
+	return failed
+}
+
+// hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
+// the rule of abandoned. A node without the extensions needs upstream's timeouts from its last token.
+func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool {
+	if d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() {
+		return true
+	}
+	return d.Replies(id) && d.progress.paths.find(id).answered&latest(d.cfg.patience()+2) == 0
+}
+
+// abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
+func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
+	if p := &d.progress; p.idle || now.Sub(p.since) < d.cfg.detection()+grace/2 || d.cfg.Quorate == nil {
+		return nil
+	}
+	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
+		p := d.progress.paths.find(id)
+		return p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil
+	})
+	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(silent) {
+		return nil
+	}
+	return silent
+}
+
+// Report returns a probe for a node.
+func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.Health {
+	h := wire.Health{Round: round, Uptime: now.Sub(d.quarantine.started), Poor: d.progress.paths.poor, Quarantined: d.quarantine.onProbation()}
+	if now >= d.stallsAt() {
+		h.Flags |= wire.HealthStalled
+	}
+	if d.Quarantined(now, to) {
+		h.Flags |= wire.HealthExcluded
+	}
+	return h
+}
+
+// Probed takes a probe or a reply.
+func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *wire.Health) {
+	p := &d.progress
+	d.terms.replying = with(d.terms.replying, from)
+	d.checkRestart(from, now.Add(-h.Uptime))
+	d.followExclusion(now, from, member, h.Flags.Has(wire.HealthExcluded))
+	if member && (h.Flags.Has(wire.HealthStalled) || len(h.Quarantined) > 0) {
+		p.probeUntil = now.Add(window * d.cfg.interval())
+	}
+	if h.Flags.Has(wire.HealthReply) {
+		p.paths.reply(from, h.Round, d.cfg.patience())
+	}
+	if path := p.paths.find(from); path != nil {
+		path.report, path.reportedAt = *h, now
+		if !member {
+			path.report.Quarantined = nil
+		}
+	}
+}
+
+// Echoed takes the transport's reply for a node that does not reply itself.
+func (d *Detector) Echoed(from totem.NodeID, round uint8) {
+	d.progress.paths.reply(from, round, d.cfg.patience())
+}
+
+// Culprit reports whether a quorum finds that a node responds poorly.
+func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.progress.culprits, id) }
+
+// Responds reports whether a node has replied to a recent probe.
+func (d *Detector) Responds(id totem.NodeID) bool {
+	p := d.progress.paths.find(id)
+	return p != nil && p.answered&latest(d.cfg.patience()) != 0
+}
+
+// Healthier reports whether node a responds, and clearly better than b.
+func (d *Detector) Healthier(a, b totem.NodeID) bool {
+	t := &d.progress.paths
+	return d.Responds(a) && t.find(b) != nil && t.find(b).worseThan(t.find(a).misses(), suspectMargin)
+}

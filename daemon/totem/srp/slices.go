@@ -1,0 +1,123 @@
+package srp
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// A knet frame consists of up to 47 datagrams, and is lost with any of them: at 10 % loss, 99 times in 100. So a large
+// frame is retransmitted in slices of one datagram. Receivers keep them, and the token lists those that are still missing.
+// A node without this extension drops that list, which makes the next retransmission an ordinary one.
+
+// sliceState is not transferred in a live upgrade, because missing slices are requested again.
+type sliceState struct {
+	// wanted has an entry for each retransmission request of the token that is being processed.
+	wanted  []wire.SliceSet
+	partial []partialFrame
+	// last is the frame of the latest slice since the token's visit, so that a retransmission is counted once.
+	last frameID
+}
+
+type frameID struct {
+	ring totem.RingID
+	seq  seq.Num
+}
+
+type partialFrame struct {
+	id      frameID
+	missing wire.SliceSet
+	frame   []byte
+}
+
+func (s *sliceState) find(id frameID) int {
+	return slices.IndexFunc(s.partial, func(p partialFrame) bool { return p.id == id })
+}
+
+// visit takes a token, and drops the partial frames that this node, which has all up to aru, needs no longer.
+func (s *sliceState) visit(t *wire.Token, frame []byte, aru seq.Num) {
+	s.wanted, s.last = t.SliceSets(s.wanted[:0], frame), frameID{}
+	s.partial = slices.DeleteFunc(s.partial, func(p partialFrame) bool { return p.id.ring != t.Ring || p.id.seq.LTE(aru) })
+}
+
+func (s *sliceState) missing(id frameID) wire.SliceSet {
+	if i := s.find(id); i >= 0 {
+		return s.partial[i].missing
+	}
+	return wire.AllSlices
+}
+
+// add returns the frame that a slice completes, or nil. If the table is full, it keeps the frames that are delivered first.
+func (s *sliceState) add(in *wire.Slice) []byte {
+	id := frameID{in.Ring, in.Seq}
+	i := s.find(id)
+	if i < 0 {
+		for i = 0; i < len(s.partial) && s.partial[i].id.seq.LT(id.seq); {
+			i++
+		}
+		if i == wire.MaxRTR {
+			return nil
+		}
+		s.partial = s.partial[:min(len(s.partial), wire.MaxRTR-1)]
+		s.partial = slices.Insert(s.partial, i, partialFrame{id, wire.SlicesOf(in.Total), make([]byte, in.Total)})
+	}
+	p := &s.partial[i]
+	frame := p.frame
+	if len(frame) != in.Total {
+		s.partial = slices.Delete(s.partial, i, i+1)
+		return nil
+	}
+	copy(frame[in.Index*wire.SliceSize:], in.Data)
+	if p.missing &^= 1 << in.Index; p.missing != 0 {
+		return nil
+	}
+	s.partial = slices.Delete(s.partial, i, i+1)
+	return frame
+}
+
+// usesSlices is false on the transports whose frames are single datagrams.
+func (c *Config) usesSlices() bool { return c.NetMTU > usualFrame && c.uses(ruleSlices) }
+
+// retransmit multicasts the wanted slices of message s, and returns their size.
+func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size int) {
+	total := len(it.frame)
+	if wanted &= wire.SlicesOf(total); wanted == wire.WholeFrame || total <= usualFrame || !m.cfg.usesSlices() {
+		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
+		return total
+	}
+	for ; wanted != 0; wanted &= wanted - 1 {
+		i := bits.TrailingZeros64(uint64(wanted))
+		out := wire.Slice{Ring: m.ring, Seq: s, Total: total, Index: i, Data: it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]}
+		from := m.beginExtension()
+		m.control = out.Append(m.control)
+		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from), Again: it.resent && size == 0})
+		size += len(out.Data)
+	}
+	return size
+}
+
+// receiveSlice reports whether a trailer is a slice.
+func (m *Machine) receiveSlice(trailer []byte, foreign bool) bool {
+	var in wire.Slice
+	if !m.cfg.uses(ruleSlices) || !in.Parse(trailer, foreign) {
+		return false
+	}
+	q, id := m.regular, frameID{in.Ring, in.Seq}
+	if m.state == Recovery {
+		q = m.recovery
+	}
+	switch {
+	case in.Ring != m.ring:
+	case q.inRange(in.Seq) && q.get(in.Seq) == nil:
+		if frame := m.slices.add(&in); frame != nil {
+			m.receiveMcast(frame, false)
+		}
+	case id != m.slices.last:
+		m.duplicate(id)
+	}
+	m.slices.last = id
+	return true
+}

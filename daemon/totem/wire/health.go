@@ -1,0 +1,99 @@
+package wire
+
+import (
+	"math"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// Health is a probe of the failure detector, or the reply to one. It follows a TOKEN_HOLD_CANCEL of no ring.
+//
+//	0      u32    magic   "HLT1"
+//	4      u8     flags
+//	5      u8     round   echoed by the reply
+//	6      u32    uptime  of the sender, in milliseconds; it saturates
+//	10     u32    p
+//	14     u32    q
+//	18     u32[p] the nodes that respond to the sender much worse than a quorum does
+//	18+4p  u32[q] the nodes that the sender has quarantined
+type Health struct {
+	Flags             HealthFlags
+	Round             uint8
+	Uptime            time.Duration
+	Poor, Quarantined []totem.NodeID
+}
+
+// HealthFlags are the flags of a [Health].
+type HealthFlags uint8
+
+// The flags.
+const (
+	HealthReply    HealthFlags = 1 << iota // it is a reply
+	HealthStalled                          // delivery is stalled at the sender, which asks the receiver to probe too
+	HealthExcluded                         // the receiver is in quarantine
+	HealthIsolated                         // the sender has withdrawn into a ring of its own
+)
+
+// Has reports whether a flag is set.
+func (f HealthFlags) Has(flag HealthFlags) bool { return f&flag != 0 }
+
+const (
+	healthMagic = 0x484c5431
+	healthLen   = 18
+)
+
+func appendMillis(dst []byte, d time.Duration) []byte {
+	return append32(dst, uint32(min(d.Milliseconds(), math.MaxUint32)), false)
+}
+
+func millis(b []byte, foreign bool) time.Duration {
+	return time.Duration(u32(b, foreign)) * time.Millisecond
+}
+
+// Append appends the trailer to a frame.
+func (h *Health) Append(dst []byte) []byte {
+	dst = appendMillis(append(append32(dst, healthMagic, false), byte(h.Flags), h.Round), h.Uptime)
+	dst = append32(append32(dst, uint32(len(h.Poor)), false), uint32(len(h.Quarantined)), false)
+	return appendNodes(appendNodes(dst, h.Poor, false), h.Quarantined, false)
+}
+
+// Parse reads a trailer, and reports whether it is a valid Health.
+func (h *Health) Parse(trailer []byte, foreign bool) bool {
+	if len(trailer) < healthLen || u32(trailer, foreign) != healthMagic {
+		return false
+	}
+	p, q := int(u32(trailer[10:], foreign)), int(u32(trailer[14:], foreign))
+	if max(p, q) > totem.MaxNodes || len(trailer) < healthLen+4*(p+q) {
+		return false
+	}
+	h.Flags, h.Round, h.Uptime = HealthFlags(trailer[4]), trailer[5], millis(trailer[6:], foreign)
+	h.Poor = nodes(h.Poor, trailer[healthLen:], p, foreign)
+	h.Quarantined = nodes(h.Quarantined, trailer[healthLen+4*p:], q, foreign)
+	return true
+}
+
+// Terms follows the token-first trailer. Its presence announces that the sender replies to a [Health].
+//
+//	0      u32  magic    "TRM1"
+//	4      u32  offered  the sender's silence_timeout in milliseconds; 0 if it has none, or could keep quorum in a minority
+//	8      u32  applied  the timeout that it applies; 0 until all members have offered one
+type Terms struct{ Offered, Applied time.Duration }
+
+const (
+	termsMagic = 0x54524d31
+	termsLen   = 12
+)
+
+// Append appends the terms to a token-first trailer.
+func (t Terms) Append(dst []byte) []byte {
+	return appendMillis(appendMillis(append32(dst, termsMagic, false), t.Offered), t.Applied)
+}
+
+// ParseTerms reads the terms of a token-first trailer, if it has any.
+func ParseTerms(trailer []byte, foreign bool) (Terms, bool) {
+	if len(trailer) < tokenFirstLen+termsLen || u32(trailer[tokenFirstLen:], foreign) != termsMagic {
+		return Terms{}, false
+	}
+	return Terms{millis(trailer[tokenFirstLen+4:], foreign), millis(trailer[tokenFirstLen+8:], foreign)}, true
+}

@@ -1,0 +1,87 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+func TestLastingFaults(t *testing.T) {
+	seeds := uint64(100)
+	if testing.Short() {
+		seeds = 5
+	}
+	runSeeds(t, 1, seeds, lastingMode)
+}
+
+// fiveMinutes is a cluster with the default timeouts.
+func fiveMinutes(seed uint64, nodes, size int, f faults.Fault) faults.Scenario {
+	return faults.Scenario{
+		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: availabilityPeriod,
+		Traffic: faults.Steady(size), Faults: []faults.Fault{f},
+	}
+}
+
+func available(t *testing.T, s faults.Scenario) (*Result, availability) {
+	t.Helper()
+	r, a := runScenario(s, Options{LogLevel: -1})
+	t.Logf("%v: %v, %d configurations", s, a.Gaps, r.Rings)
+	for _, v := range r.Violations {
+		t.Error(v)
+	}
+	return r, a
+}
+
+func TestLossyNode(t *testing.T) {
+	t.Parallel()
+	available(t, fiveMinutes(1, 3, 3000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 50}))
+}
+
+func TestFlappingNode(t *testing.T) {
+	t.Parallel()
+	available(t, fiveMinutes(1, 4, 200, faults.Fault{Kind: faults.Flap, Node: 1, Period: 8 * time.Second, Down: 6 * time.Second}))
+	available(t, fiveMinutes(2, 5, 200, faults.Fault{Kind: faults.Flap, Node: 3, Period: time.Minute, Down: 15 * time.Second}))
+}
+
+// Moderate loss costs neither a stall nor a member, although hardly any large frame arrives whole.
+func TestLossOfFragmentsIsMasked(t *testing.T) {
+	t.Parallel()
+	r, a := available(t, fiveMinutes(1, 3, 60_000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 10}))
+	if a.Longest > 3*time.Second || r.Rings > 3*3 || r.Faults["quarantine at the end"] > 0 {
+		t.Errorf("%v, %d configurations, %v", a.Gaps, r.Rings, r.Faults)
+	}
+}
+
+func TestAvailabilitySweep(t *testing.T) {
+	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
+		t.Skip("takes minutes; set COROSYNC_LONG_TESTS=1")
+	}
+	var list []faults.Fault
+	for _, percent := range []int{1, 5, 10, 15, 20, 30, 40, 50, 60, 70, 90} {
+		for _, d := range []faults.Direction{faults.Both, faults.Inbound, faults.Outbound} {
+			list = append(list, faults.Fault{Kind: faults.Loss, Percent: percent, Direction: d})
+		}
+	}
+	for _, seconds := range []time.Duration{1, 2, 3, 5, 8, 12, 20, 40, 60} {
+		for _, percent := range []time.Duration{15, 50, 75, 90} {
+			list = append(list, faults.Fault{Kind: faults.Flap, Period: seconds * time.Second, Down: seconds * time.Second * percent / 100})
+		}
+	}
+	seed := env(t, "FIRST", 1)
+	for i, f := range list {
+		for _, nodes := range []int{3, 5} {
+			for _, size := range []int{200, 3000, 100_000} {
+				f.Node = 1 + (int(seed)+i)%nodes
+				s := fiveMinutes(seed, nodes, size, f)
+				t.Run(fmt.Sprint(seed), func(t *testing.T) {
+					t.Parallel()
+					available(t, s)
+				})
+				seed++
+			}
+		}
+	}
+}

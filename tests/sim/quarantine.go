@@ -1,0 +1,28 @@
+package sim
+
+import (
+	"slices"
+	"time"
+)
+
+// quarantining reports whether any node is in quarantine.
+func (c *Cluster) quarantining() bool {
+	return slices.ContainsFunc(c.hosts, func(h *host) bool {
+		return h.up() && len(h.proc.node.Driver().Detection().Quarantined) > 0
+	})
+}
+
+// awaitReadmission lets the probations pass that the faults have caused. The bound for healing counts from their end.
+func (c *Cluster) awaitReadmission() {
+	c.faults["quarantine at the end"]++
+	token := slices.Max(c.tokens)
+	longest := 12 * (time.Duration(token)*time.Millisecond + consensusOf(token))
+	limit := time.Duration(float64(longest)/slices.Min(c.Plan.Rates)) + c.bound()
+	for end := c.world.Now().Add(limit); c.quarantining() && !c.stormed; c.run(50 * time.Millisecond) {
+		if c.world.Now() > end {
+			c.violate("liveness", "a node is still in quarantine %v after the last fault: %s", limit, c.states())
+			return
+		}
+	}
+	c.healed = c.world.Now()
+}
