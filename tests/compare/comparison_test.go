@@ -18,15 +18,19 @@ import (
 // defaultRounds is how often in a row a difference must appear. Under random loss two runs of one daemon differ too.
 const defaultRounds = 4
 
+// maxOverloaded is the number of rounds on an overloaded machine after which a scenario is abandoned.
+const maxOverloaded = 3
+
 // round is a scenario on both daemons at the same time, so that they share the load of the machine.
 type round struct{ c, ours outcome }
 
 // comparison is the rounds of one scenario.
 type comparison struct {
-	scenario faults.Scenario
-	rounds   []round
-	complete bool // no run was skipped or failed to start
-	logs     string
+	scenario   faults.Scenario
+	rounds     []round
+	overloaded []load // of the discarded rounds
+	complete   bool   // the rounds suffice for a verdict
+	logs       string
 }
 
 // worse names the criteria by which corosync-go was worse in every round.
@@ -46,7 +50,10 @@ func (c comparison) String() string {
 	var b strings.Builder
 	fmt.Fprint(&b, c.scenario)
 	for _, r := range c.rounds {
-		fmt.Fprintf(&b, "\n    C: %v | Go: %v", r.c, r.ours)
+		fmt.Fprintf(&b, "\n    C: %v | Go: %v | %v", r.c, r.ours, r.c.load)
+	}
+	if len(c.overloaded) > 0 {
+		fmt.Fprintf(&b, "\n    rounds discarded because the machine was overloaded: %q; lower JOBS", c.overloaded)
 	}
 	return b.String()
 }
@@ -54,28 +61,44 @@ func (c comparison) String() string {
 // compare repeats a scenario while corosync-go is worse, up to the given number of rounds.
 func compare(t *testing.T, s faults.Scenario, rounds int, logs string) comparison {
 	c := comparison{scenario: s, logs: logs}
-	ours := netns.GoDaemon(t)
 	for len(c.rounds) == 0 || len(c.rounds) < rounds && len(c.worse()) > 0 {
-		var outcomes [2]*outcome
-		var both sync.WaitGroup
-		for i, daemon := range []netns.Daemon{netns.CDaemon(), ours} {
-			name := fmt.Sprintf("%s-%d", daemon.Name, len(c.rounds)+1)
-			both.Go(func() {
-				t.Run(name, func(t *testing.T) {
-					r := start(t, s, daemon)
-					outcomes[i] = new(r.measure())
-					r.saveLogs(filepath.Join(logs, name))
-				})
-			})
-		}
-		both.Wait()
-		if outcomes[0] == nil || outcomes[1] == nil {
+		r, ok := playRound(t, s, len(c.rounds)+len(c.overloaded)+1, logs)
+		if !ok {
 			return c
 		}
-		c.rounds = append(c.rounds, round{*outcomes[0], *outcomes[1]})
+		if !r.c.load.excessive() {
+			c.rounds = append(c.rounds, r)
+		} else if c.overloaded = append(c.overloaded, r.c.load); len(c.overloaded) == maxOverloaded {
+			return c
+		}
 	}
 	c.complete = true
 	return c
+}
+
+// playRound returns false if a run was skipped or failed to start.
+func playRound(t *testing.T, s faults.Scenario, number int, logs string) (round, bool) {
+	var outcomes [2]*outcome
+	var formed, finished sync.WaitGroup
+	formed.Add(len(outcomes))
+	for i, daemon := range []netns.Daemon{netns.CDaemon(), netns.GoDaemon(t)} {
+		name, ready := fmt.Sprintf("%s-%d", daemon.Name, number), sync.OnceFunc(formed.Done)
+		finished.Go(func() {
+			defer ready()
+			t.Run(name, func(t *testing.T) {
+				r := start(t, s, daemon)
+				ready()
+				formed.Wait()
+				outcomes[i] = new(r.measure())
+				r.saveLogs(filepath.Join(logs, name))
+			})
+		})
+	}
+	finished.Wait()
+	if outcomes[0] == nil || outcomes[1] == nil {
+		return round{}, false
+	}
+	return round{*outcomes[0], *outcomes[1]}, true
 }
 
 // newLogDir creates a directory that outlives the test.

@@ -45,7 +45,7 @@ func checkAvailable(t *testing.T, s faults.Scenario) {
 	const stalledLimit = 30 * time.Second
 	r := start(t, s, netns.GoDaemon(t))
 	o := r.measure()
-	t.Logf("%v: %v", s, o)
+	t.Logf("%v: %v (%v)", s, o, o.load)
 	if len(o.losses()) > 0 || o.Longest > s.StallLimit() || o.Stalled >= stalledLimit {
 		t.Fatalf("want no loss of quorum or healthy members, no gap above %v, and less than %v stalled", s.StallLimit(), stalledLimit)
 	}
@@ -148,7 +148,7 @@ func TestLastingWithoutHealthyMajority(t *testing.T) {
 			}
 			_ = os.RemoveAll(c.logs)
 			if !c.complete {
-				t.Skip("skip: a run did not finish")
+				t.Skip("skip: a run did not finish, or the machine is overloaded")
 			}
 		})
 	}

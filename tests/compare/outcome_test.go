@@ -29,12 +29,25 @@ func parseEvents(output string) []event {
 	return events
 }
 
+// load describes how busy the machine was during a run.
+type load struct {
+	cpuWait time.Duration // the mean time from the wake-up of a client until it ran
+	pause   time.Duration // the longest pause of this process, which forwards the frames of faulty nodes
+}
+
+// excessive reports a load under which rings stall even without a fault, which hides the differences between daemons.
+func (l load) excessive() bool { return l.cpuWait > 4*time.Millisecond || l.pause > time.Second }
+
+func (l load) String() string { return fmt.Sprintf("CPU wait %v, pause %v", l.cpuWait, l.pause) }
+
 // outcome is the worst that any healthy node experienced in a run.
 type outcome struct {
 	faults.Gaps
 	lostQuorum bool
 	lostMember bool // a healthy node was missing from the membership of another
 	failed     bool // a member's daemon exited, or a healthy node's client got an error
+
+	load load
 }
 
 // add includes the events of one healthy node between from and to.

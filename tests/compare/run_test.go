@@ -21,8 +21,7 @@ func TestMain(m *testing.M) { netns.Main(m) }
 
 const (
 	formTimeout = 2 * time.Minute
-	// settleTime lets knet discover the path MTU before the faults start.
-	settleTime = 4 * time.Second
+	settleTime  = 3 * time.Second
 )
 
 // run is one scenario on one cluster.
@@ -51,12 +50,28 @@ func start(t *testing.T, s faults.Scenario, daemon netns.Daemon) *run {
 		traffic.Burst.Count, traffic.Burst.Size, traffic.State.Count, traffic.State.Size))
 	for _, n := range r.Members() {
 		n.Start()
+	}
+	if s.Transport == netns.Knet {
+		r.waitPathMTU()
+	}
+	for _, n := range r.Members() {
 		r.clients = append(r.clients, n.Spawn("client", append([]string{client}, args...)...))
 	}
 	r.waitComplete(formTimeout)
 	time.Sleep(settleTime)
 	r.waitComplete(formTimeout)
 	return r
+}
+
+// waitPathMTU waits until knet has measured all paths. Before that it sends three times as many fragments.
+func (r *run) waitPathMTU() {
+	for _, n := range r.Members() {
+		for _, peer := range r.Members() {
+			if peer != n {
+				n.WaitLog(fmt.Sprintf("PMTUD link change for host: %d ", peer.ID), 0, formTimeout)
+			}
+		}
+	}
 }
 
 // latest returns a node's last event of each kind.
@@ -87,7 +102,7 @@ func (r *run) burst(id int) { r.clients[id-1].Signal(unix.SIGUSR1) }
 // measure applies the faults for the scenario's duration.
 func (r *run) measure() outcome {
 	s, t := r.scenario, r.T()
-	began, from := time.Now(), netns.Now(t)
+	began, from, stopWatching := time.Now(), netns.Now(t), r.watchLoad()
 	defer r.StartFaults()()
 	for turn, at := 0, s.Traffic.BurstInterval; at > 0 && at < s.Duration; turn, at = turn+1, at+s.Traffic.BurstInterval {
 		time.Sleep(at - time.Since(began))
@@ -95,7 +110,7 @@ func (r *run) measure() outcome {
 	}
 	time.Sleep(s.Duration - time.Since(began))
 
-	var o outcome
+	o := outcome{load: stopWatching()}
 	for _, id := range s.Healthy() {
 		o.add(parseEvents(r.clients[id-1].Output()), s.Healthy(), from, from+s.Duration)
 	}
