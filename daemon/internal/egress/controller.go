@@ -71,6 +71,10 @@ func (c *Controller) Missed(s seq.Num) {
 	}
 }
 
+// RandomLoss notes that scattered datagrams of a large frame were lost. Such loss hits nearly every burst at any rate, so
+// it is no reason to lower the rate.
+func (c *Controller) RandomLoss() { c.rate.refuted(c.turns.Now()) }
+
 // Sending adds a message to the current burst.
 func (c *Controller) Sending(s seq.Num, size int, kind srp.Transmission) { c.burst.add(s, size, kind) }
 

@@ -108,6 +108,11 @@ func (r *rateControl) arrivedLate(now clock.Instant, step, bytes int) {
 	}
 }
 
+// refuted takes evidence that the current run of lost bursts is random.
+func (r *rateControl) refuted(now clock.Instant) {
+	r.run, r.noise, r.noiseAt = 0, min(r.threshold()+minRun, maxRun), now
+}
+
 // refutes reports whether a delivered burst is about as large as those lost at its step, or larger.
 func (r *rateControl) refutes(step, bytes int) bool { return bytes+bytes/32 >= r.lostBytes[step] }
 

@@ -88,15 +88,25 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
 		return total
 	}
-	for ; wanted != 0; wanted &= wanted - 1 {
-		i := bits.TrailingZeros64(uint64(wanted))
-		out := wire.Slice{Ring: m.ring, Seq: s, Total: total, Index: i, Data: it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]}
+	m.classifyLoss(wanted, total)
+	for rest := wanted; rest != 0; rest &= rest - 1 {
+		i := bits.TrailingZeros64(uint64(rest))
+		out := wire.Slice{Ring: m.ring, Seq: s, Total: total, Index: i, Sent: wanted}
+		out.Data = it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]
 		from := m.beginExtension()
 		m.control = out.Append(m.control)
 		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from), Again: it.resent && size == 0})
 		size += len(out.Data)
 	}
 	return size
+}
+
+// classifyLoss reports loss that pacing cannot prevent. A full queue drops the end of a frame, or most of it.
+func (m *Machine) classifyLoss(lost wire.SliceSet, total int) {
+	scattered := lost&wire.SlicesOf(total/3) != 0 && bits.OnesCount64(uint64(lost))*wire.SliceSize <= total/3
+	if c, ok := m.cfg.Congestion.(interface{ RandomLoss() }); ok && scattered {
+		c.RandomLoss()
+	}
 }
 
 // receiveSlice reports whether a trailer is a slice.
@@ -117,6 +127,7 @@ func (m *Machine) receiveSlice(trailer []byte, foreign bool) bool {
 		}
 	case id != m.slices.last:
 		m.duplicate(id)
+		m.classifyLoss(in.Sent, in.Total)
 	}
 	m.slices.last = id
 	return true

@@ -12,11 +12,13 @@ import (
 //	16     u32  seq    of the MCAST
 //	20     u32  total  length of the MCAST, with its header
 //	24     u8   index
-//	25          the bytes from index × SliceSize on
+//	25     u64  sent   the slices of this retransmission
+//	33          the bytes from index × SliceSize on
 type Slice struct {
 	Ring         totem.RingID
 	Seq          seq.Num
 	Total, Index int
+	Sent         SliceSet
 	Data         []byte
 }
 
@@ -36,7 +38,7 @@ const (
 	AllSlices = ^WholeFrame
 
 	sliceMagic, sliceSetsMagic = 0x534c4331, 0x53525131
-	sliceLen                   = 25
+	sliceLen                   = 33
 )
 
 // SlicesOf returns the set of all slices of a frame of n bytes.
@@ -46,7 +48,7 @@ func SlicesOf(n int) SliceSet { return 1<<((n+SliceSize-1)/SliceSize) - 1 }
 func (s *Slice) Append(dst []byte) []byte {
 	dst = appendRing(append32(dst, sliceMagic, false), s.Ring, false)
 	dst = append32(append32(dst, s.Seq.Uint32(), false), uint32(s.Total), false)
-	return append(append(dst, byte(s.Index)), s.Data...)
+	return append(append64(append(dst, byte(s.Index)), uint64(s.Sent), false), s.Data...)
 }
 
 // Parse reads a trailer, and reports whether it is a valid Slice. Data refers to the trailer.
@@ -54,7 +56,7 @@ func (s *Slice) Parse(trailer []byte, foreign bool) bool {
 	if len(trailer) <= sliceLen || u32(trailer, foreign) != sliceMagic {
 		return false
 	}
-	s.Ring, s.Seq = ringID(trailer[4:], foreign), num(trailer[16:], foreign)
+	s.Ring, s.Seq, s.Sent = ringID(trailer[4:], foreign), num(trailer[16:], foreign), SliceSet(u64(trailer[25:], foreign))
 	s.Total, s.Index, s.Data = int(u32(trailer[20:], foreign)), int(trailer[24]), trailer[sliceLen:]
 	return s.Total <= MaxFrame && len(s.Data) == min(SliceSize, s.Total-s.Index*SliceSize)
 }

@@ -125,6 +125,7 @@ func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) 
 	for _, id := range members {
 		d.matrix.Know(id)
 	}
+	d.countAttempts(now, members, failed)
 	d.quarantine.installed(now, members, failed)
 	d.Suspicion.installed()
 }

@@ -27,6 +27,8 @@ type record struct {
 	openedAt clock.Instant `handover:"openedAt"`
 	blamedAt clock.Instant `handover:"blamedAt"`
 	lasted   time.Duration `handover:"lasted"`
+	// attempts counts the merges with the node that have failed since it was last a member.
+	attempts int `handover:"attempts"`
 
 	// probation is the length of the last one. It ends at until, which is 0 afterwards.
 	probation time.Duration `handover:"probation"`
@@ -97,6 +99,21 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	r.until, r.seenAt = now.Add(r.probation), now
 	d.cfg.Logf("Quarantining node %d: it has stalled delivery for %d ms. It is readmitted after responding reliably for %d ms, "+
 		"or when it restarts.", r.id, r.debt.Milliseconds(), r.probation.Milliseconds())
+}
+
+// countAttempts follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
+func (d *Detector) countAttempts(now clock.Instant, members, failed []totem.NodeID) {
+	const tolerated = 2
+	for i := range d.quarantine.records {
+		switch r := &d.quarantine.records[i]; {
+		case slices.Contains(members, r.id):
+			r.attempts = 0
+		case slices.Contains(failed, r.id) && d.terms.of(r.id) == nil:
+			if r.attempts++; r.attempts > tolerated {
+				d.impose(now, r, members)
+			}
+		}
+	}
 }
 
 // review restarts the probations of nodes that miss probes, and ends those that are over.
