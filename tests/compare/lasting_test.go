@@ -21,7 +21,6 @@ func long(t *testing.T) {
 	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
 		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
 	}
-	t.Parallel()
 }
 
 // onKnet is a scenario with the default timeouts.
@@ -56,21 +55,25 @@ func checkAvailable(t *testing.T, s faults.Scenario) {
 
 func TestLastingLoss(t *testing.T) {
 	long(t)
+	t.Parallel()
 	checkAvailable(t, onKnet(3, 3000, 90*time.Second, loss(3, 50, faults.Both)))
 }
 
 func TestLastingFlapping(t *testing.T) {
 	long(t)
+	t.Parallel()
 	checkAvailable(t, onKnet(4, 200, 88*time.Second, flap(1, 6*time.Second, 8*time.Second)))
 }
 
 // A message of 60 kB is more than 40 datagrams, which hardly ever all arrive.
 func TestLastingLossOfFragments(t *testing.T) {
 	long(t)
+	t.Parallel()
 	checkAvailable(t, onKnet(3, 60_000, 90*time.Second, loss(3, 10, faults.Both)))
 }
 
-// The round trip to one node rises to 66 ms under a running ring. The window, not the CPU, then limits throughput.
+// The round trip to one node rises to 66 ms under a running ring. The test runs alone, so that the window limits
+// throughput and the CPU does not.
 func TestLastingDelay(t *testing.T) {
 	long(t)
 	s := onKnet(3, 100, 0, faults.Fault{Kind: faults.Delay, Node: 3, Delay: 33 * time.Millisecond})
@@ -104,6 +107,7 @@ func TestLastingDelay(t *testing.T) {
 // Samples of the range that the simulator sweeps.
 func TestLastingFiveMinutes(t *testing.T) {
 	long(t)
+	t.Parallel()
 	for _, row := range []struct {
 		nodes, size int
 		fault       faults.Fault
@@ -133,6 +137,7 @@ func TestLastingFiveMinutes(t *testing.T) {
 // Where no eviction can help, the C daemon sets the limit.
 func TestLastingWithoutHealthyMajority(t *testing.T) {
 	long(t)
+	t.Parallel()
 	for name, s := range map[string]faults.Scenario{
 		"two-nodes-loss": onKnet(2, 3000, time.Minute, loss(2, 30, faults.Both)),
 		"two-nodes-flap": onKnet(2, 200, time.Minute, flap(2, 6*time.Second, 8*time.Second)),
