@@ -39,7 +39,17 @@ func TestHungDisk(t *testing.T) {
 	thaw := sync.OnceFunc(func() { hung.Exec("fsfreeze", "-u", state) })
 	defer thaw()
 	hung.Exec("corosync-cmapctl", "-s", "runtime.blackbox.dump_flight_data", "str", "yes")
+	sequence := func(ids ...int) uint64 {
+		_, text, _ := strings.Cut(l.WaitRing(patience, ids...), ".")
+		seq, err := strconv.ParseUint(text, 16, 64)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return seq
+	}
+	var last uint64 // before the crash, which takes the ring beyond the reservation
 	for _, end := range []func(){func() { peer.Stop() }, func() { peer.Kill() }} {
+		last = sequence()
 		end()
 		l.waitGone(peer)
 		peer.Start()
@@ -53,15 +63,6 @@ func TestHungDisk(t *testing.T) {
 	}
 
 	// After a power failure, the disk is as it was when it froze.
-	sequence := func(ids ...int) uint64 {
-		_, text, _ := strings.Cut(l.WaitRing(patience, ids...), ".")
-		seq, err := strconv.ParseUint(text, 16, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return seq
-	}
-	last := sequence()
 	hung.Exec("cp", state+"/ringid_1", image+".ringid")
 	thaw()
 	l.clears(witness, "hung-disk")

@@ -20,6 +20,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/driver"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/lcr/handover"
@@ -71,6 +72,8 @@ type proc struct {
 	greets  bool // ready is still to be called
 	mapper  *mapper
 	alive   bool
+	// reserving is nil if the daemon waits for its disk.
+	reserving *driver.ReservingStore
 	// guardian is nil if there is none.
 	guardian *guardian
 	// stopping says that a graceful stop was asked for.
@@ -180,7 +183,7 @@ func (p *proc) env() node.Env {
 	h, c := p.h, p.c
 	env := node.Env{
 		Turns: p.turns, Net: p.net, Wire: p.plug, Logs: c.logs(h), Files: machine{h},
-		Rand: rand.New(rand.NewSource(c.rnd.Int64())), Store: disk{h},
+		Rand: rand.New(rand.NewSource(c.rnd.Int64())), Store: p.ringStore(),
 		Barrier: barrier{h}, Sampler: idle{}, Platform: wdNone{},
 		Offload:   func(work, then func()) { work(); p.loop.Next(then) },
 		Endpoints: p, Wall: c.wall, Check: invariants, StartSeq: c.Plan.StartSeq,
@@ -345,7 +348,7 @@ func (p *proc) stored(frame []byte) {
 		return
 	}
 	var t wire.CommitToken
-	if t.Parse(frame) == nil && t.Ring.Seq > p.h.stored && !p.c.opt.Mutant.changesWorld() {
+	if t.Parse(frame) == nil && t.Ring.Seq > p.h.stored && !p.awaitsDisk() && !p.c.opt.Mutant.changesWorld() {
 		p.c.violate("stored", "%v sends a commit token of ring %v, its disk has %d", p.h, t.Ring, p.h.stored)
 	}
 }
@@ -441,6 +444,9 @@ func swapped(frame []byte) []byte {
 	default:
 		// A C peer does not convert HOLD_CANCEL, so that it means nothing to one of the other order.
 		m = new(wire.HoldCancel)
+		if len(frame) > wire.HoldCancelLen && new(wire.Slice).Parse(frame[wire.HoldCancelLen:], false) {
+			return frame // it would lose its trailer
+		}
 	}
 	if m.Parse(frame) != nil {
 		return frame

@@ -28,7 +28,7 @@ func lastWrite(write func()) {
 // ringStore returns the store of the ring ID, and the function to call at exit.
 func (s *server) ringStore(inherited bool) (*driver.ReservingStore, func()) {
 	file := driver.NewFileStore(s.cfg.System.StateDir, totem.NodeID(s.cfg.NodeID))
-	store := &driver.ReservingStore{Disk: file, Offload: s.offload, Wall: time.Now, Log: s.sys.Logger("TOTEM"), Inherited: inherited}
+	store := &driver.ReservingStore{Disk: file, Offload: s.offload, Log: s.sys.Logger("TOTEM"), Inherited: inherited}
 	return store, func() {
 		if s.replacedBy == nil {
 			store.Release()

@@ -2,41 +2,26 @@ package driver
 
 import (
 	"sync"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
 )
 
-// reserveBlock is the unit of a reservation: 16,384 rings. The clock passes it in 66 ms, so not even a crash loop carries
-// the sequence number far ahead of the clock.
-const reserveBlock = 1 << 16
+// reserveBlock is the unit of a reservation: 256 rings. It is small because each crash skips a reservation, and versions of
+// dlm_controld that truncate the sequence number to 32 bits stop fencing beyond that.
+const reserveBlock = 1 << 10
 
 // reservation returns a multiple of reserveBlock that is at least one block ahead of seq.
 func reservation(seq uint64) uint64 { return (seq/reserveBlock + 2) * reserveBlock }
 
-// RestartSeq returns the ring sequence number after which a daemon continues if it finds stored on its disk. A reservation
-// means that the previous daemon did not exit in order.
-func RestartSeq(stored uint64, now time.Time) uint64 {
-	if stored == 0 || stored%reserveBlock != 0 {
-		return stored
-	}
-	return max(stored, uint64(max(now.UnixMicro(), 0)))
-}
-
 // ReservingStore is a [Store] that waits for its disk only in Load and Release.
 //
-// While the daemon runs, the disk holds a reservation, which is renewed in the background. That alone cannot outlast a hung
-// disk: a peer that crashes skips its own reservation, and takes the ring beyond this node's. So a daemon that finds a
-// reservation also skips to the time of day in microseconds. Rings consume numbers far more slowly, which makes the clock an
-// upper bound that all nodes share and that needs no write.
-//
-// A number is therefore safe from reuse if it is below the reservation on the disk, or below the clock at the next start.
+// While the daemon runs, the disk holds a reservation, which is renewed in the background. A daemon that crashes
+// continues after it. If the ring outruns the reservation of a hung disk, a crash has the effect of a lost write.
 type ReservingStore struct {
 	// Disk may block. If it has a method Sync() error, that follows each write.
 	Disk Store
 	// Offload runs work off the event loop, and afterwards the second function on it.
 	Offload func(work, then func())
-	Wall    func() time.Time
 	Log     logsys.Logger
 	// Inherited is set in the new process of a live upgrade, which gets the number from the old one. Load does nothing then.
 	Inherited bool
@@ -60,7 +45,7 @@ func (s *ReservingStore) Load() (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	s.seq, s.known = RestartSeq(stored, s.Wall()), true
+	s.seq, s.known = stored, true
 	return s.seq, s.write(reservation(s.seq), false)
 }
 

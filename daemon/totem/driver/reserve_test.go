@@ -2,9 +2,7 @@ package driver
 
 import (
 	"errors"
-	"math/rand"
 	"testing"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
 )
@@ -16,10 +14,10 @@ type reservingHost struct {
 	pending []func()
 }
 
-func (h *reservingHost) boot(t *testing.T, now time.Time) uint64 {
+func (h *reservingHost) boot(t *testing.T) uint64 {
 	t.Helper()
 	h.pending = nil
-	h.store = &ReservingStore{Disk: &h.disk, Wall: func() time.Time { return now }, Log: logsys.Discard(),
+	h.store = &ReservingStore{Disk: &h.disk, Log: logsys.Discard(),
 		Offload: func(work, then func()) { h.pending = append(h.pending, func() { work(); then() }) }}
 	seq, err := h.store.Load()
 	if err != nil {
@@ -43,37 +41,36 @@ func (h *reservingHost) thaw() {
 	}
 }
 
-var reserveEpoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-
-func TestNoRingIDIsReusedAfterAHungDisk(t *testing.T) {
-	for _, crashEvery := range []int{2, 1000, 1 << 30} { // of the peer
-		random, now := rand.New(rand.NewSource(1)), reserveEpoch
-		var hung, peer reservingHost
-		seq := max(hung.boot(t, now), peer.boot(t, now))
-		for range 3 {
-			for range 50_000 {
-				if now = now.Add(time.Millisecond); random.Intn(crashEvery) == 0 {
-					now = now.Add(time.Second)
-					seq = max(seq, peer.boot(t, now.Add(time.Second))) // its clock is ahead
-				}
-				seq += 4
-				hung.use(t, seq)
-				peer.use(t, seq)
-				peer.thaw()
-			}
-			now = now.Add(2 * time.Second)
-			next := hung.boot(t, now)
-			if next < seq {
-				t.Fatalf("restart at %x after ring %x", next, seq)
-			}
-			seq = next
+func TestReservationOutlastsAHungDisk(t *testing.T) {
+	var h reservingHost
+	seq := h.boot(t)
+	for range 3 {
+		for range 256 {
+			seq += 4
+			h.use(t, seq)
 		}
+		next := h.boot(t)
+		if next < seq {
+			t.Fatalf("restart at %x after ring %x", next, seq)
+		}
+		seq = next
 	}
 }
 
-func TestReservationNeedsNoClock(t *testing.T) {
+func TestRingIDsFit32BitsAfterAMillionCrashes(t *testing.T) {
 	var h reservingHost
-	h.boot(t, reserveEpoch)
+	for range 1000 {
+		h.use(t, h.boot(t)+9)
+		h.thaw()
+	}
+	if seq := h.boot(t); 1000*seq >= 1<<32 {
+		t.Errorf("1000 crashes have used %d numbers", seq)
+	}
+}
+
+func TestReservationIsRenewedAfterAnError(t *testing.T) {
+	var h reservingHost
+	h.boot(t)
 	const jump, last = 1 << 60, 1<<60 + reserveBlock
 	h.disk.Err = errors.New("read-only")
 	h.use(t, jump)
@@ -82,17 +79,17 @@ func TestReservationNeedsNoClock(t *testing.T) {
 	h.store.Renew(func() {})
 	h.thaw()
 	h.use(t, last)
-	if stored, seq := h.disk.Seq, h.boot(t, time.Time{}); stored < last || seq < last {
+	if stored, seq := h.disk.Seq, h.boot(t); stored < last || seq < last {
 		t.Errorf("the disk has %x, and the restart is at %x", stored, seq)
 	}
 }
 
 func TestOrderlyExitSkipsNoRingID(t *testing.T) {
 	var h reservingHost
-	h.use(t, h.boot(t, reserveEpoch)+5)
+	h.use(t, h.boot(t)+5)
 	h.store.Release()
 	h.thaw()
-	if seq := h.boot(t, reserveEpoch); seq != 5 {
+	if seq := h.boot(t); seq != 5 {
 		t.Errorf("restart at %x", seq)
 	}
 }
