@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/stats"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/transport/knet"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -41,6 +42,8 @@ type Condition struct {
 	Stall *ipcmsg.Incident
 	// Relayed maps the nodes without a working direct link to their relays.
 	Relayed map[uint32]uint32
+	// Detection is the state of the failure detector.
+	Detection srp.Detection
 }
 
 // diagnosis holds the parts that Env.Diagnosis enables. Both are nil until their files have been read.
@@ -98,7 +101,7 @@ func (n *Node) attach(history *incident.Loaded, mutes []byte) {
 	n.diagnosis.recorder = incident.New(incident.Env{
 		Self: n.config.NodeID, Turns: n.env.Turns, Wall: wall, Log: n.log, Offload: n.env.Offload,
 		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount),
-		Laggard: n.driver.Laggard, Synchronizing: n.synchronizing,
+		Laggard: n.driver.Laggard, Detection: n.driver.Detection, Synchronizing: n.synchronizing,
 	}, history)
 	n.diagnosis.mutes = mute.New(mute.Env{
 		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes),
@@ -142,6 +145,7 @@ func (n *Node) inspect() {
 	r.Tick()
 	if report := n.env.Diagnosis.Inspect; report != nil {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
+		c.Detection = n.driver.Detection()
 		if network := n.inspector(); network != nil {
 			c.Interfaces = network.Interfaces()
 		}

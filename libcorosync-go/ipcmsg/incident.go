@@ -59,6 +59,7 @@ const (
 	CauseMTUBlackHole     = "mtu-black-hole"
 	CauseConfigMismatch   = "config-mismatch"
 	CauseHighLatency      = "high-latency"
+	CauseUnreliable       = "unreliable"
 	CauseRelayLost        = "relay-lost"
 	CauseSlowSync         = "slow-sync"
 	CauseVotesChanged     = "votes-changed"

@@ -12,8 +12,12 @@ import (
 
 // Print writes the failure detection time and the findings, for corosync -t.
 func Print(w io.Writer, cfg *config.Config, db *icmap.Map) {
+	inactive := examineSilence(cfg, db, nil)
+	if len(inactive) > 0 {
+		cfg = withSilence(cfg, 0)
+	}
 	_, _ = fmt.Fprintln(w, patience(&cfg.Totem.Params))
-	for _, f := range slices.Concat(examine(cfg, db, "/"), examineStorage(&cfg.System), examineDisk(cfg.System.StateDir)) {
+	for _, f := range slices.Concat(inactive, examine(cfg, db, "/"), examineStorage(&cfg.System), examineDisk(cfg.System.StateDir)) {
 		_, _ = fmt.Fprintln(w, f)
 	}
 }

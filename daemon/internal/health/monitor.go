@@ -62,8 +62,9 @@ func (h *hostState) examine(system *config.System) {
 }
 
 func (m *Monitor) publish() {
-	cfg := m.last.Config
-	list := slices.Concat(examineWatchdog(cfg, m.host.watchdog, m.host.watchdogFile), examineCluster(cfg, m.DB), examinePriority(cfg),
+	cfg, detection := m.last.Config, m.last.Detection
+	list := slices.Concat(examineWatchdog(withSilence(cfg, detection.Silence), m.host.watchdog, m.host.watchdogFile),
+		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
 		examineRelays(cfg, m.last.Relayed), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
 	var cleared []string

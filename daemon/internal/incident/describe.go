@@ -24,6 +24,7 @@ var phrases = map[string]string{
 	ipcmsg.CauseMTUBlackHole:     "MTU black hole at %s",
 	ipcmsg.CauseConfigMismatch:   "key or configuration mismatch at %s",
 	ipcmsg.CauseHighLatency:      "high latency at %s",
+	ipcmsg.CauseUnreliable:       "repeated stalls caused by %s",
 	ipcmsg.CauseRelayLost:        "loss of the relay %s",
 	ipcmsg.CauseSlowSync:         "slow service synchronization on %s",
 	ipcmsg.CauseUnknown:          "cause unknown",

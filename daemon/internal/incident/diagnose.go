@@ -105,6 +105,10 @@ func (d *diagnosis) whyLeft(node uint32) verdict {
 	if _, ok := d.byNetwork[reported]; !ok {
 		d.byNetwork[reported] = d.network(reported)
 	}
+	quarantined := d.match(factQuarantined, func(f *fact) bool { return f.Node == node || f.Node == d.self })
+	if len(quarantined) > 0 && d.byNetwork[reported].cause == ipcmsg.CauseUnknown {
+		return verdict{cause: ipcmsg.CauseUnreliable, facts: quarantined}
+	}
 	return d.byNetwork[reported]
 }
 

@@ -35,6 +35,7 @@ func TestCauses(t *testing.T) {
 		"pause of a survivor":           {[]fact{on(factPaused, 2, 600), rebooted(0)}, ipcmsg.CauseHostReboot, true},
 		"suspended machine":             {append([]fact{on(factFrozen, 3, 200)}, cut...), ipcmsg.CausePause, false},
 		"early eviction":                {append([]fact{on(factFrozen, 1, 200), on(factFrozen, 2, 200), on(factFrozen, 3, 200)}, cut...), ipcmsg.CausePartition, false},
+		"quarantined":                   {[]fact{{Kind: factQuarantined, Node: 3}}, ipcmsg.CauseUnreliable, false},
 		"cut off from its relay":        {append([]fact{{Kind: factRelayLost, Node: 3, Peer: 1, Via: 2}}, cut...), ipcmsg.CausePartition, false},
 		"partition":                     {cut, ipcmsg.CausePartition, false},
 		"loss between survivors":        {[]fact{path(factLoss, 1, 2)}, ipcmsg.CauseUnknown, false},

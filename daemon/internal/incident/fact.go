@@ -31,6 +31,7 @@ const (
 	factKilled      factKind = "killed" // by Peer
 	factStaleConfig factKind = "stale-config"
 	factRemoved     factKind = "removed" // from the nodelist of Peer
+	factQuarantined factKind = "quarantined"
 )
 
 // What a node knows of itself.
@@ -93,6 +94,8 @@ func (f *fact) sentence(name func(uint32) string) string {
 		return node + " exited because a member has a higher totem.config_version."
 	case factRemoved:
 		return fmt.Sprintf("A reload removed %s from the nodelist of %s.", node, peer)
+	case factQuarantined:
+		return node + " was quarantined, because it kept stalling delivery."
 	case factDied:
 		return "The daemon of " + node + " ended without shutting down, and its host kept running."
 	case factRebooted:

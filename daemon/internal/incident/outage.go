@@ -171,8 +171,10 @@ func (r *Recorder) explain(o *outage, rec *record, announced []fact, reason srp.
 		r.startSurvey(o, neighbours(rec.Basis.Before, r.env.Self))
 	}
 	o.facts = addFacts(o.facts, r.lostRelays(o, rec)...)
-	// After a LEAVE nobody waits for the token, so a short outage says nothing about the clock.
-	if unexplained && len(announced) == 0 && 4*rec.Outage < 3*rec.Basis.Detection {
+	quarantined := r.quarantined(rec)
+	o.facts = addFacts(o.facts, quarantined...)
+	// After a LEAVE or a withdrawal nobody waits for the token, so a short outage says nothing about the clock.
+	if unexplained && len(announced)+len(quarantined) == 0 && 4*rec.Outage < 3*rec.Basis.Detection {
 		o.facts = addFacts(o.facts, fact{Kind: factFrozen, Node: r.env.Self, Millis: rec.Outage})
 	}
 }

@@ -25,6 +25,8 @@ type Env struct {
 
 	Progress func() srp.Progress
 	Laggard  func() (node totem.NodeID, newest seq.Num)
+	// Detection, optional, reports the nodes in quarantine.
+	Detection func() srp.Detection
 	// Synchronizing returns the members for which the synchronization of the services waits.
 	Synchronizing func() []totem.NodeID
 	// Network, optional, provides the evidence about network faults.

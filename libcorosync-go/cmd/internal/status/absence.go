@@ -37,13 +37,14 @@ var absenceAdvice = map[string]string{
 	ipcmsg.CauseConfigMismatch:   "Copy the current corosync.conf and authkey to that node, and restart corosync there.",
 	ipcmsg.CausePartialPartition: "Restore the paths that corosync-status --incidents names.",
 	ipcmsg.CausePacketLoss:       "Check the error counters of its interfaces (ip -s link) and of the switch.",
+	ipcmsg.CauseUnreliable:       "Check its cables, switch ports and load. It rejoins by itself once it responds reliably.",
 	ipcmsg.CauseRelayLost:        "Start the node that relayed to it, and repair the direct path.",
 	ipcmsg.CauseHighLatency:      "Look for a saturated link, and give cluster traffic priority or its own network.",
 	ipcmsg.CauseMTUBlackHole:     "Configure the same MTU on all interfaces and switches of the path.",
 }
 
 // localExplanations are findings of a node that explain why it reaches nobody.
-var localExplanations = []string{"loopback-address", "address-missing", "interface-down", "config-mismatch"}
+var localExplanations = []string{"loopback-address", "address-missing", "interface-down", "config-mismatch", "quarantined"}
 
 // checkAbsences reports the missing nodes, grouped by cause.
 func (c *Cluster) checkAbsences(add adder) {

@@ -22,13 +22,13 @@ var severities = map[string]string{
 	"loopback-address": severityCritical, "config-mismatch": severityCritical, "node-missing": severityCritical,
 	"delivery-stuck": severityCritical,
 
-	"watchdog-short": severityWarning, "hung-disk": severityWarning,
+	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning,
 	"standstill": severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
 
-	"one-link": severityInfo, "node-silent": severityInfo,
+	"one-link": severityInfo, "node-silent": severityInfo, "silence-inactive": severityInfo,
 }
 
 func rank(severity string) int {
@@ -106,6 +106,6 @@ func (c *Cluster) active() []Finding {
 // settled reports whether the cluster is healthy and complete, which is what --wait alone waits for.
 func (c *Cluster) settled() bool {
 	return c.Health == healthOK && !slices.ContainsFunc(c.active(), func(f Finding) bool {
-		return f.ID != "one-link" && f.ID != "node-silent" && f.ID != "upgrade-pending"
+		return f.ID != "one-link" && f.ID != "node-silent" && f.ID != "upgrade-pending" && f.ID != "silence-inactive"
 	})
 }
