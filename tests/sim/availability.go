@@ -59,11 +59,20 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 	c.Heal()
 	c.run(2 * time.Second) // the longest queues drain
 	c.Settle()
+	c.drain()
 	return c.Judge(), a
 }
 
-// tooSlow applies the limits for stalls. A node that is merely distant stays a member, as it does with upstream. If its round
-// trip exceeds a tenth of the token timeout, the rotations of a membership change alone take longer than the limit.
+// drain waits until the messages that have piled up in the send queues are delivered.
+func (c *Cluster) drain() {
+	for before := -1; c.whole && before != c.delivered; c.run(time.Second) {
+		before = c.delivered
+	}
+}
+
+// tooSlow applies the limits for stalls, once for each faulty node, because they may be found one after the other.
+// A node that is merely distant stays a member, as it does with upstream. So a
+// membership change takes longer by its rotations, and beyond a tenth of the token timeout each retransmission is a gap.
 func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 	const rotationsPerChange = 30
 	var rotation time.Duration
@@ -72,10 +81,9 @@ func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 			rotation += 2 * f.Delay
 		}
 	}
-	if rotation > s.TokenTimeout()/10 {
-		return g.Longest > s.StallLimit()+rotationsPerChange*rotation
-	}
-	return g.Longest > s.StallLimit() || g.Stalled >= max(s.Duration, availabilityPeriod)/10
+	change, faulty := rotationsPerChange*rotation, time.Duration(s.Nodes-len(s.Healthy()))
+	return g.Longest > faulty*(s.StallLimit()+change) ||
+		rotation <= s.TokenTimeout()/10 && g.Stalled >= faulty*max(s.Duration, availabilityPeriod)/10+2*change
 }
 
 // guaranteesAvailability reports whether a scenario has a healthy majority of corosync-go nodes that can probe the others.

@@ -54,6 +54,12 @@ func (c *Cluster) afflict(h *host, f faults.Fault) {
 		})
 	case faults.SlowCPU:
 		c.repeat(f.Period, func() { c.pauseFor(h, f.Down) })
+	case faults.HungDisk:
+		if h.cRules {
+			h.diskTime = time.Minute // it blocks the daemon, and cannot be cut short
+		} else {
+			h.diskTime = time.Hour
+		}
 	case faults.Narrow:
 		rate := f.BitsPerSecond / 8
 		link := simnet.Bottleneck{Rate: rate, Limit: max(int(float64(rate)*f.Delay.Seconds()), 2*simnet.DefaultMTU)}

@@ -114,7 +114,7 @@ func New(cfg Config, handler RingHandler) (*Driver, error) {
 	cfg.SRP.Echo = cfg.Echo != nil
 	machine := srp.New(cfg.SRP, cfg.Rand, cfg.Log, layer)
 	if cfg.Echo != nil {
-		cfg.Echo.OnEcho(machine.Echoed)
+		cfg.Echo.OnEcho(func(from totem.NodeID, id uint8) { machine.Echoed(cfg.Loop.Now(), from, id) })
 	}
 	return join(cfg, handler, layer, machine), nil
 }

@@ -12,7 +12,7 @@ type Transmission uint8
 // The kinds of transmission.
 const (
 	Original Transmission = iota // a new message
-	Relayed                      // this node's first retransmission of another node's message
+	Relayed                      // this node's first retransmission of another node's message, or one of some slices
 	Repeated                     // a retransmission of a message that this node has sent before
 )
 

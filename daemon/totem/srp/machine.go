@@ -196,6 +196,9 @@ func (m *Machine) TransAck(now clock.Instant) {
 	m.waitingTransAck = false
 	m.emit(Output{Kind: SendTransitional})
 	m.emit(Output{Kind: ReceiveTransitional})
+	for _, id := range m.detector.ExcludedBy() { // they wait for this node to withdraw
+		m.sendProbe(id, m.detector.LastRound(), 0, 0)
+	}
 	if m.src.Pending(false) > 0 {
 		m.cancelHold()
 	}

@@ -87,7 +87,7 @@ func (p *pace) windows(c *Config) (visit, window uint32) {
 		return visit, window
 	}
 	if p.calm {
-		if c.NetMTU > 2*usualFrame {
+		if c.NetMTU > 2*usualFrame && max(p.base(), p.drift.shortest) < slowRotation {
 			return 0, window // a large frame takes longer than the rotation
 		}
 		return 1, window

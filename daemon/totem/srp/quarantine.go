@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -38,16 +39,16 @@ func (m *Machine) probeRound() {
 	if m.keepQuorum() || len(advice.Failed) > 0 {
 		m.enterGather(ReasonConsensusTimeout)
 	}
-	size := 0
+	round, size := m.detector.LastRound(), 0
 	if advice.Large {
 		size = min(largeProbe, m.cfg.NetMTU)
 	}
 	for _, id := range advice.Probe {
-		m.sendProbe(id, advice.Round, 0, size)
+		m.sendProbe(id, round, 0, size)
 		if m.detector.Replies(id) {
 			continue
 		}
-		m.emit(Output{Kind: Echo, To: id, N: int(advice.Round), On: advice.Large})
+		m.emit(Output{Kind: Echo, To: id, N: int(round), On: advice.Large})
 		if m.evicting(id) {
 			m.dismiss(id)
 		}
@@ -75,7 +76,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	m.detector.Probed(m.now, from, m.memb.has(from), &h)
 	if m.isolated() && len(m.candidates()) > 1 {
 		m.failed.setMinus(m.proc, nodeSet{m.id})
-		m.enterGather(ReasonFailedToReceive)
+		m.enterGather(ReasonConsensusTimeout)
 	}
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)
@@ -87,7 +88,9 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 }
 
 // Echoed takes the reply to an [Echo]. It has no outputs, so it may be called at any time.
-func (m *Machine) Echoed(from totem.NodeID, round uint8) { m.detector.Echoed(from, round) }
+func (m *Machine) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
+	m.detector.Echoed(now, from, round)
+}
 
 // isolated reports whether this node is in quarantine. It then exchanges only probes with the others, because a C node would
 // start a membership change at any other frame.
@@ -111,7 +114,7 @@ func (m *Machine) dismiss(id totem.NodeID) {
 func (m *Machine) withdrawn(id totem.NodeID) {
 	if m.evicting(id) {
 		m.failed.add(id)
-		m.enterGather(ReasonFailedToReceive)
+		m.enterGather(ReasonConsensusTimeout)
 	}
 }
 

@@ -57,7 +57,7 @@ func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uin
 		}
 		size := m.retransmit(r.Seq, it, m.slices.wanted[i])
 		kind := Relayed
-		if it.resent || it.source == m.id {
+		if (it.resent || it.source == m.id) && size == len(it.frame) {
 			kind = Repeated
 		}
 		m.congestion().Sending(r.Seq, size, kind)

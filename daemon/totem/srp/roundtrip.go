@@ -7,6 +7,9 @@ const (
 	// twice as long for driftTime.
 	driftTime    = time.Second
 	driftSamples = 8
+
+	// Beyond slowRotation, a frame adds little to a rotation, and clients would notice if none were sent.
+	slowRotation = 20 * time.Millisecond
 )
 
 // drift notices that the round trip has risen. Counting tokens is not enough: the slower the ring, the longer that takes.

@@ -88,7 +88,7 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
 		return total
 	}
-	m.classifyLoss(wanted, total)
+	m.classifyLoss(it, wanted)
 	for rest := wanted; rest != 0; rest &= rest - 1 {
 		i := bits.TrailingZeros64(uint64(rest))
 		out := wire.Slice{Ring: m.ring, Seq: s, Total: total, Index: i, Sent: wanted}
@@ -102,8 +102,10 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 }
 
 // classifyLoss reports loss that pacing cannot prevent. A full queue drops the end of a frame, or most of it.
-func (m *Machine) classifyLoss(lost wire.SliceSet, total int) {
-	scattered := lost&wire.SlicesOf(total/3) != 0 && bits.OnesCount64(uint64(lost))*wire.SliceSize <= total/3
+func (m *Machine) classifyLoss(it *item, lost wire.SliceSet) {
+	total := len(it.frame)
+	scattered := it.sliced && lost&wire.SlicesOf(total/3) != 0 && bits.OnesCount64(uint64(lost))*wire.SliceSize <= total/3
+	it.sliced = lost == wire.SlicesOf(total)
 	if c, ok := m.cfg.Congestion.(interface{ RandomLoss() }); ok && scattered {
 		c.RandomLoss()
 	}
@@ -127,7 +129,9 @@ func (m *Machine) receiveSlice(trailer []byte, foreign bool) bool {
 		}
 	case id != m.slices.last:
 		m.duplicate(id)
-		m.classifyLoss(in.Sent, in.Total)
+		if it := q.get(in.Seq); it != nil {
+			m.classifyLoss(it, in.Sent)
+		}
 	}
 	m.slices.last = id
 	return true

@@ -18,6 +18,7 @@ type item struct {
 	foreign    bool         `handover:"foreign"`
 	recovered  bool         `handover:"recovered"` // somebody has sent it again on the new ring
 	resent     bool         `handover:"resent"`    // this node has sent it again
+	sliced     bool         `handover:"-"`         // its last retransmission consisted of all slices
 	misses     uint32       `handover:"misses"`    // token visits at which it was missing
 }
 

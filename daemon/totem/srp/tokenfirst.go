@@ -39,11 +39,11 @@ func (m *Machine) tokenGoesFirst() bool {
 // tellTokenFirst tells the others that this node does, at the first, eighth, 64th... visit of the token after the services have
 // synchronized.
 func (m *Machine) tellTokenFirst() {
-	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 || m.waitingTransAck {
-		return
-	}
 	if m.detector.Offer(m.offeredSilence()) {
 		m.first.visits = 0
+	}
+	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 || m.waitingTransAck {
+		return
 	}
 	m.first.visits++
 	n := m.first.visits

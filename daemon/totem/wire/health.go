@@ -13,14 +13,15 @@ import (
 //	4      u8     flags
 //	5      u8     round   echoed by the reply
 //	6      u32    uptime  of the sender, in milliseconds; it saturates
-//	10     u32    p
-//	14     u32    q
-//	18     u32[p] the nodes that respond to the sender much worse than a quorum does
-//	18+4p  u32[q] the nodes that the sender has quarantined
+//	10     u32    stall   for how long delivery has stalled there, in milliseconds, or 0
+//	14     u32    p
+//	18     u32    q
+//	22     u32[p] the nodes that respond to the sender much worse than a quorum does
+//	22+4p  u32[q] the nodes that the sender has quarantined
 type Health struct {
 	Flags             HealthFlags
 	Round             uint8
-	Uptime            time.Duration
+	Uptime, Stall     time.Duration
 	Poor, Quarantined []totem.NodeID
 }
 
@@ -30,7 +31,6 @@ type HealthFlags uint8
 // The flags.
 const (
 	HealthReply    HealthFlags = 1 << iota // it is a reply
-	HealthStalled                          // delivery is stalled at the sender, which asks the receiver to probe too
 	HealthExcluded                         // the receiver is in quarantine
 	HealthIsolated                         // the sender has withdrawn into a ring of its own
 )
@@ -40,7 +40,7 @@ func (f HealthFlags) Has(flag HealthFlags) bool { return f&flag != 0 }
 
 const (
 	healthMagic = 0x484c5431
-	healthLen   = 18
+	healthLen   = 22
 )
 
 func appendMillis(dst []byte, d time.Duration) []byte {
@@ -54,6 +54,7 @@ func millis(b []byte, foreign bool) time.Duration {
 // Append appends the trailer to a frame.
 func (h *Health) Append(dst []byte) []byte {
 	dst = appendMillis(append(append32(dst, healthMagic, false), byte(h.Flags), h.Round), h.Uptime)
+	dst = appendMillis(dst, h.Stall)
 	dst = append32(append32(dst, uint32(len(h.Poor)), false), uint32(len(h.Quarantined)), false)
 	return appendNodes(appendNodes(dst, h.Poor, false), h.Quarantined, false)
 }
@@ -63,11 +64,12 @@ func (h *Health) Parse(trailer []byte, foreign bool) bool {
 	if len(trailer) < healthLen || u32(trailer, foreign) != healthMagic {
 		return false
 	}
-	p, q := int(u32(trailer[10:], foreign)), int(u32(trailer[14:], foreign))
+	p, q := int(u32(trailer[14:], foreign)), int(u32(trailer[18:], foreign))
 	if max(p, q) > totem.MaxNodes || len(trailer) < healthLen+4*(p+q) {
 		return false
 	}
 	h.Flags, h.Round, h.Uptime = HealthFlags(trailer[4]), trailer[5], millis(trailer[6:], foreign)
+	h.Stall = millis(trailer[10:], foreign)
 	h.Poor = nodes(h.Poor, trailer[healthLen:], p, foreign)
 	h.Quarantined = nodes(h.Quarantined, trailer[healthLen+4*p:], q, foreign)
 	return true

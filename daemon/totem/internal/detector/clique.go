@@ -27,7 +27,7 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 // it has been unchanged for a merge interval. Its end takes effect at once.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
-	if slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
+	if d.lossyEverywhere() || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
 		a = earshot.Apart{}
 	}
 	if !slices.Equal(a.Shut, d.proposed) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -19,9 +20,9 @@ const (
 	// A path is poor if it misses twice as many probes as the worst path to the best quorum, and poorMargin more. Loss that
 	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion.
 	poorMargin, suspectMargin = 8, 4
-	// stalledMargin applies when a stall outlasts the token timeout while a quorum misses nothing. An overloaded link drops
-	// the bursts of the ring, but few probes.
-	stalledMargin = 2
+
+	// queueing is the delay, beyond the shortest round trip of a path, that shows a full queue.
+	queueing = 50 * time.Millisecond
 )
 
 // path is what probes show of another node.
@@ -31,6 +32,9 @@ type path struct {
 	sent, answered, missed uint64
 	// alive has the rounds in which any reply arrived, however late.
 	alive uint64
+	// queued has the probes that took much longer than the shortest.
+	queued   uint64
+	shortest time.Duration
 
 	report     wire.Health
 	reportedAt clock.Instant
@@ -49,8 +53,9 @@ func (p *path) intermittent(n int) bool { return p.missed&latest(bits.Len64(p.al
 
 // paths measures the round trips to the nodes that are being probed.
 type paths struct {
-	all   []*path // by ID
-	round uint8
+	all    []*path // by ID
+	round  uint8
+	sentAt [Rounds]clock.Instant
 	// baseline is the number of misses of the worst path to the best quorum; window if there is no quorum.
 	baseline int
 	poor     []totem.NodeID
@@ -64,29 +69,47 @@ func (t *paths) find(id totem.NodeID) *path {
 }
 
 // begin starts a round of probes to nodes, which are in ascending order. Replies are overdue after patience rounds.
-func (t *paths) begin(nodes []totem.NodeID, patience int) {
+func (t *paths) begin(now clock.Instant, nodes []totem.NodeID, patience int) {
 	all := make([]*path, len(nodes))
 	for i, id := range nodes {
 		p := t.find(id)
 		if p == nil {
 			p = &path{id: id}
 		}
-		p.sent, p.answered, p.alive = p.sent<<1|1, p.answered<<1, p.alive<<1
+		p.sent, p.answered, p.alive, p.queued = p.sent<<1|1, p.answered<<1, p.alive<<1, p.queued<<1
 		p.missed = p.sent &^ p.answered &^ latest(patience)
 		all[i] = p
 	}
 	t.all, t.round = all, (t.round+1)%Rounds
+	t.sentAt[t.round] = now
 }
 
-func (t *paths) reply(from totem.NodeID, round uint8, patience int) {
-	if p := t.find(from); p != nil {
-		p.answered |= p.sent & latest(patience) & (1 << ((t.round - round) % Rounds))
-		p.alive |= 1
+func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patience int) {
+	p := t.find(from)
+	if p == nil {
+		return
+	}
+	p.alive |= 1
+	probe := p.sent & latest(patience) & (1 << ((t.round - round) % Rounds)) &^ p.answered
+	if probe == 0 {
+		return
+	}
+	took := now.Sub(t.sentAt[round%Rounds])
+	p.answered, p.shortest = p.answered|probe, min(cmp.Or(p.shortest, took), took)
+	if took > p.shortest+queueing {
+		p.queued |= probe
+	}
+}
+
+// countQueued counts delayed probes as missed, for this round. An overloaded link drops the bursts of the ring, but few probes.
+func (t *paths) countQueued(patience int) {
+	for _, p := range t.all {
+		p.missed |= p.queued &^ latest(patience)
 	}
 }
 
 // compare finds the poor paths. quorate reports whether some other nodes have quorum together with this one.
-func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID) bool) {
+func (t *paths) compare(patience int, quorate func(others []totem.NodeID) bool) {
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
 	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
@@ -98,7 +121,7 @@ func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID
 		t.baseline = window
 	}
 	for _, p := range t.all {
-		if p.worseThan(t.baseline, margin) {
+		if p.worseThan(t.baseline, poorMargin) {
 			t.poor = append(t.poor, p.id)
 		}
 	}

@@ -74,9 +74,16 @@ func (h *quarantine) onProbation() (nodes []totem.NodeID) {
 	return nodes
 }
 
-// Probations returns the remaining time of each probation.
+// Probations returns the remaining time of each probation. It is 0 for those that only other members have imposed.
 func (d *Detector) Probations(now clock.Instant) map[totem.NodeID]time.Duration {
 	left := map[totem.NodeID]time.Duration{}
+	for _, p := range d.progress.paths.all {
+		for _, id := range p.report.Quarantined {
+			if id != d.cfg.Self && d.current(now, p) {
+				left[id] = 0
+			}
+		}
+	}
 	for _, id := range d.quarantine.onProbation() {
 		left[id] = max(d.quarantine.find(id).until.Sub(now), 0)
 	}
@@ -93,6 +100,11 @@ func (d *Detector) dispensable(candidates, nodes []totem.NodeID) bool {
 // impose starts a probation. It outlasts the time for which the node has worked between its failures.
 func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeID) {
 	if r.until != 0 || !d.dispensable(candidates, append(d.quarantine.onProbation(), r.id)) {
+		return
+	}
+	// Two nodes without the extensions would merge again at once, and each attempt risks the membership of the healthy one.
+	other := func(id totem.NodeID) bool { return id != r.id && id != d.cfg.Self && !d.Replies(id) }
+	if !d.Replies(r.id) && slices.ContainsFunc(candidates, other) {
 		return
 	}
 	r.probation = min(max(2*r.probation, r.lasted*5/4, d.cfg.detection()), d.cfg.longestProbation())

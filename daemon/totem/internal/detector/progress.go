@@ -32,6 +32,8 @@ type progress struct {
 	probeUntil clock.Instant
 	roundAt    clock.Instant // of the last round; 0 while there are none
 	paths      paths
+	// explainedAt is when a candidate was last silent, which accounts for any stall.
+	explainedAt clock.Instant
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -91,7 +93,9 @@ func (d *Detector) countStall(now clock.Instant) {
 func (d *Detector) NextRound(now clock.Instant) clock.Instant {
 	switch p := &d.progress; {
 	case p.roundAt != 0:
-		return p.roundAt.Add(d.cfg.interval())
+		// The interval varies by a quarter, so that the probes cannot lock on to the phase of a periodic fault.
+		spread := time.Duration(int(p.paths.round) * 13 % Rounds)
+		return p.roundAt.Add(d.cfg.interval() * (3*Rounds/2 + spread) / (2 * Rounds))
 	case d.cfg.Off || p.since == 0:
 		return clock.Never
 	case now < p.probeUntil || d.quarantine.active():
@@ -102,9 +106,8 @@ func (d *Detector) NextRound(now clock.Instant) clock.Instant {
 
 // Advice is the result of a Round.
 type Advice struct {
-	// Probe are the nodes to send a probe with the number Round to.
+	// Probe are the nodes to send a probe to.
 	Probe []totem.NodeID
-	Round uint8
 	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
 	// probes, so that they do not add to a congestion that affects all nodes.
 	Large bool
@@ -127,19 +130,32 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	p.roundAt = now
 	targets := d.targets(candidates)
-	p.paths.begin(targets, d.cfg.patience())
-	margin := poorMargin
-	if !p.idle && now.Sub(p.since) >= d.cfg.Token && p.paths.baseline == 0 {
-		margin = stalledMargin
+	p.paths.begin(now, targets, d.cfg.patience())
+	p.paths.compare(d.cfg.patience(), d.quorateWith)
+	if slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return slices.Contains(candidates, id) && !d.Responds(id) }) {
+		p.explainedAt = now
 	}
-	p.paths.compare(d.cfg.patience(), margin, d.quorateWith)
+	if d.unexplained(now) {
+		p.paths.countQueued(d.cfg.patience())
+		p.paths.compare(d.cfg.patience(), d.quorateWith)
+	}
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	d.review(now)
 	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
-	return Advice{Probe: targets, Round: p.paths.round, Large: troubled && len(targets) > 1 && p.paths.baseline < suspectMargin, Failed: failed}
+	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && p.paths.baseline < suspectMargin, Failed: failed}
 }
+
+// unexplained reports whether a stall, here or at another node, has lasted for the token timeout although all respond.
+func (d *Detector) unexplained(now clock.Instant) bool {
+	p := &d.progress
+	long := func(p *path) bool { return p.report.Stall >= d.cfg.Token && d.current(now, p) }
+	return now.Sub(p.explainedAt) >= d.cfg.Token && (now.Sub(p.since) >= d.cfg.Token || slices.ContainsFunc(p.paths.all, long))
+}
+
+// LastRound returns the number for the probes of the last Round.
+func (d *Detector) LastRound() uint8 { return d.progress.paths.round }
 
 // targets omits the nodes that would not reply even if they were healthy.
 func (d *Detector) targets(candidates []totem.NodeID) []totem.NodeID {
@@ -208,7 +224,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r.charge(now, p.stallFrom, lost)
 		lasts := p.stallTo == now
 		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
-		if repeated || lasts && stall >= d.cfg.Token && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
+		if repeated || lasts && stall >= max(d.cfg.Token, late+grace) && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
 			d.impose(now, r, candidates)
 		}
 		if lasts && stall >= d.cfg.detection()+grace && now.Sub(r.blamedAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
@@ -229,12 +245,22 @@ func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool 
 
 // abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
 func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
-	if p := &d.progress; p.idle || now.Sub(p.since) < d.cfg.detection()+grace/2 || d.cfg.Quorate == nil {
+	since := d.progress.since
+	for _, p := range d.progress.paths.all {
+		if p.report.Stall > 0 && slices.Contains(p.report.Poor, d.cfg.Self) {
+			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier
+		}
+	}
+	if now < d.stallsAt() || now.Sub(since) < d.cfg.detection()+grace/2 || d.cfg.Quorate == nil {
 		return nil
 	}
 	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
 		p := d.progress.paths.find(id)
-		return p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil
+		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil {
+			return true
+		}
+		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
+		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-grace && !slices.Contains(p.report.Poor, d.cfg.Self)
 	})
 	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(silent) {
 		return nil
@@ -246,7 +272,7 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.Health {
 	h := wire.Health{Round: round, Uptime: now.Sub(d.quarantine.started), Poor: d.progress.paths.poor, Quarantined: d.quarantine.onProbation()}
 	if now >= d.stallsAt() {
-		h.Flags |= wire.HealthStalled
+		h.Stall = now.Sub(d.progress.since)
 	}
 	if d.Quarantined(now, to) {
 		h.Flags |= wire.HealthExcluded
@@ -260,11 +286,11 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	d.terms.replying = with(d.terms.replying, from)
 	d.checkRestart(from, now.Add(-h.Uptime))
 	d.followExclusion(now, from, member, h.Flags.Has(wire.HealthExcluded))
-	if member && (h.Flags.Has(wire.HealthStalled) || len(h.Quarantined) > 0) {
+	if member && (h.Stall > 0 || len(h.Quarantined) > 0) {
 		p.probeUntil = now.Add(window * d.cfg.interval())
 	}
 	if h.Flags.Has(wire.HealthReply) {
-		p.paths.reply(from, h.Round, d.cfg.patience())
+		p.paths.reply(now, from, h.Round, d.cfg.patience())
 	}
 	if path := p.paths.find(from); path != nil {
 		path.report, path.reportedAt = *h, now
@@ -275,12 +301,19 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 }
 
 // Echoed takes the transport's reply for a node that does not reply itself.
-func (d *Detector) Echoed(from totem.NodeID, round uint8) {
-	d.progress.paths.reply(from, round, d.cfg.patience())
+func (d *Detector) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
+	d.progress.paths.reply(now, from, round, d.cfg.patience())
 }
 
 // Culprit reports whether a quorum finds that a node responds poorly.
 func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.progress.culprits, id) }
+
+// lossyEverywhere reports whether even the best quorum misses a quarter of the probes, and not in one outage.
+func (d *Detector) lossyEverywhere() bool {
+	t := &d.progress.paths
+	return t.baseline >= window/4 && t.baseline < window &&
+		!slices.ContainsFunc(t.all, func(p *path) bool { return bits.OnesCount64(p.missed&^(p.missed>>1)) < suspectMargin })
+}
 
 // Responds reports whether a node has replied to a recent probe.
 func (d *Detector) Responds(id totem.NodeID) bool {

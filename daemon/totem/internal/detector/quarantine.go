@@ -76,9 +76,11 @@ func (d *Detector) Heartbeat(now clock.Instant, from totem.NodeID) {
 	}
 }
 
-// Barred reports whether a node must not start a membership change.
+// Barred reports whether a node must not start a membership change. The cause of a stall waits until delivery has resumed.
 func (d *Detector) Barred(now clock.Instant, id totem.NodeID) bool {
-	return slices.Contains(d.quarantine.held, id) || d.Quarantined(now, id)
+	r := d.quarantine.find(id)
+	return r != nil && r.chargedAt > d.progress.since && now.Sub(r.chargedAt) < d.cfg.Consensus ||
+		slices.Contains(d.quarantine.held, id) || d.Quarantined(now, id)
 }
 
 // Quarantined reports whether this node or another member has put a node on probation.
@@ -91,6 +93,9 @@ func (d *Detector) Quarantined(now clock.Instant, id totem.NodeID) bool {
 
 // Isolated reports whether the other nodes have quarantined this one.
 func (d *Detector) Isolated() bool { return len(d.quarantine.excludedBy) > 0 }
+
+// ExcludedBy returns the nodes that have quarantined this one.
+func (d *Detector) ExcludedBy() []totem.NodeID { return d.quarantine.excludedBy }
 
 // followExclusion takes whether a probe excludes this node. The members need a round or two to learn of each other's
 // quarantines. A node that has company follows only its own ring.
