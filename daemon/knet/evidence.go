@@ -1,6 +1,7 @@
 package knet
 
 import (
+	"net/netip"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -18,6 +19,8 @@ type Evidence struct {
 	RefusedAt clock.Instant
 	// NarrowedAt is when a path MTU last dropped without an ICMP error.
 	NarrowedAt clock.Instant
+	// Duplicate is the source address of a second daemon with the same node ID, while one is running.
+	Duplicate netip.Addr
 }
 
 // Evidence returns the observations of a host.
@@ -28,6 +31,7 @@ func (h *Handle) Evidence(id NodeID) Evidence {
 	}
 	e := n.evidence
 	e.RefusedAt = n.closed
+	e.Duplicate = n.runs.Duplicate(h.env.Turns.Now())
 	return e
 }
 

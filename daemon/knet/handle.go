@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/incarnation"
 	"github.com/corosync-go/corosync/daemon/knet/internal/relay"
 	"github.com/corosync-go/corosync/daemon/knet/reassembly"
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -28,6 +29,8 @@ type Env struct {
 	Log logsys.Logger
 	// Guardian, optional, keeps what tells the others of the death of this process.
 	Guardian net.Guardian
+	// Incarnation, optional, identifies this start of the daemon to its peers. Its low byte is not 0.
+	Incarnation uint16
 }
 
 // Handle is one node's end of all links. Its methods are called on the goroutine of Env.Turns.
@@ -78,7 +81,8 @@ type host struct {
 	route  relay.Route `handover:"route,optional"`
 	relays bool        `handover:"relays,optional"` // it accepts and forwards relayed messages
 
-	evidence Evidence `handover:"-"`
+	runs     incarnation.Peer `handover:"incarnations,optional"`
+	evidence Evidence         `handover:"-"`
 }
 
 func (h *host) String() string {

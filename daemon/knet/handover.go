@@ -23,6 +23,7 @@ func (h *Handle) Hand(s *handover.State, apply func() error) {
 	s.Value("sent", &sent)
 	s.Value("received", &received)
 	s.Value("sequence", &h.out.seq)
+	s.Optional("incarnation", &h.env.Incarnation)
 	s.Value("stats", &h.stats)
 	s.Value("own", &h.own)
 	s.Value("mtu", &h.mtu)

@@ -119,7 +119,7 @@ func (h *Handle) check(l *link, now clock.Instant) {
 	if !l.live.Answered() {
 		return
 	}
-	if size, length := l.mtu.Probe(now, l.live.Latency.Average()); size != 0 {
+	if size, length := l.mtu.Probe(now, l.live.RoundTrip()); size != 0 {
 		p := h.control(l.host, length)
 		packet.PutProbe(p, uint16(h.set.Node), l.local.id, uint16(size))
 		n := h.sendControl(l)
@@ -150,6 +150,7 @@ func (h *Handle) check(l *link, now clock.Instant) {
 // is told 0 until the first message goes to it, however many the others have had by then.
 func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
 	p := packet.PingHeader{Link: l.local.id, Time: int64(now), Seq: h.out.seq, Timed: timed, Expands: true, Relays: h.relay.enabled}
+	p.Incarnation = h.env.Incarnation
 	if timed && !l.host.told {
 		p.Seq = 0
 	}

@@ -203,7 +203,7 @@ func (lo *local) fault(f net.Fault) {
 			h.wake(l)
 		case unix.ECONNREFUSED:
 			n.closed = h.env.Turns.Now()
-			h.down(l, "connection refused by "+l.addr.AddrPort.String())
+			h.refused(l)
 		case unix.ENETUNREACH, unix.EHOSTUNREACH, unix.ENETDOWN, unix.EHOSTDOWN, unix.ENONET:
 			h.down(l, "no route to "+l.addr.Addr().String())
 		}

@@ -117,7 +117,7 @@ var (
 	errUnreachable = errors.New("no link to the sender is up yet")
 )
 
-// packet takes one packet. A packet that is dropped changes nothing and is not answered.
+// packet takes one packet. An error is the reason why it was dropped.
 func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 	t, id, err := packet.Parse(p)
 	if err != nil {
@@ -136,6 +136,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 	}
 	l := n.links[p[6]]
 	if l == nil || l.addr.Addr() != from {
+		h.reject(n, p, from)
 		return errAddress
 	}
 	if next {
@@ -150,12 +151,19 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		}
 		l.stats.RxPingPackets++
 		l.stats.RxPingBytes += size
+		// The challenge precedes the pong, so a restarted host has responded before it can send data.
+		accepted := h.accepts(n, p, from)
+		pong := h.control(n, packet.PingLen)
+		packet.PutPong(pong, p, uint16(h.set.Node))
+		packet.MarkPong(pong, h.env.Incarnation)
+		l.stats.TxPongPackets++
+		l.stats.TxPongBytes += h.sendControl(l)
+		if !accepted {
+			return nil
+		}
 		n.rx.Ping(ping.Seq, ping.Timed)
 		n.learn(ping.Expands)
 		n.relays = ping.Relays
-		packet.PutPong(h.control(n, packet.PingLen), p, uint16(h.set.Node))
-		l.stats.TxPongPackets++
-		l.stats.TxPongBytes += h.sendControl(l)
 		if l.live.Seen(h.in.now) {
 			h.ping(l, h.in.now, true)
 		} else if h.set.Node > n.ID {
@@ -165,6 +173,9 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		pong, err := packet.ParsePing(p)
 		if err != nil {
 			return err
+		}
+		if !h.acceptsPong(n, p, &pong, from) {
+			return nil
 		}
 		l.stats.RxPongPackets++
 		l.stats.RxPongBytes += size
@@ -205,8 +216,12 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 	l := n.links[lo.id]
 	if l == nil || l.addr.Addr() != from {
 		if l = n.at(from); l == nil {
+			h.reject(n, p, from)
 			return errAddress
 		}
+	}
+	if !h.accepts(n, p, from) {
+		return nil
 	}
 	if next {
 		h.noteAhead(n)

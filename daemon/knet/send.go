@@ -217,7 +217,7 @@ func (h *Handle) encode(m *Message) {
 		h.own.TxDataBytes += uint64(len(data))
 	}
 	o.seq = o.next()
-	head := packet.DataHeader{Seq: o.seq, Broadcast: m.To == 0, Channel: m.channel, Peer: uint16(m.peer)}
+	head := packet.DataHeader{Seq: o.seq, Broadcast: m.To == 0, Channel: m.channel, Peer: uint16(m.peer), Incarnation: h.env.Incarnation}
 	head.Compress, data = h.compress(data)
 	n := (len(data) + size - 1) / size
 	head.Fragments = uint8(n)

@@ -57,7 +57,7 @@ func (h *Handle) keepWill() {
 func (h *Handle) sealWill(list [][]byte, box *envelope.Box) [][]byte {
 	data := h.will.data
 	n := (len(data) + smallest - 1) / smallest
-	head := packet.DataHeader{Seq: h.will.seq, Broadcast: true, Fragments: uint8(n)}
+	head := packet.DataHeader{Seq: h.will.seq, Broadcast: true, Fragments: uint8(n), Incarnation: h.env.Incarnation}
 	for i := 1; i <= n; i++ {
 		part := data[:min(smallest, len(data))]
 		data = data[len(part):]

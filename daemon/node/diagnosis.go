@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/binary"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -44,6 +45,8 @@ type Condition struct {
 	Relayed map[uint32]uint32
 	// Detection is the state of the failure detector.
 	Detection srp.Detection
+	// Duplicates maps the nodes as which a second daemon is running to its source address.
+	Duplicates map[uint32]netip.Addr
 }
 
 // diagnosis holds the parts that Env.Diagnosis enables. Both are nil until their files have been read.
@@ -148,6 +151,7 @@ func (n *Node) inspect() {
 		c.Detection = n.driver.Detection()
 		if network := n.inspector(); network != nil {
 			c.Interfaces = network.Interfaces()
+			c.Duplicates = n.duplicates(network)
 		}
 		report(c)
 	}

@@ -232,7 +232,7 @@ func (n *Node) openTransport() error {
 	}
 	n.log.Debugf("Initializing transport %s", name)
 	n.transport, err = construct(transport.Env{
-		Turns: n.env.Turns, Net: n.egress.Wrap(n.env.Net), Logs: n.env.Logs, Guardian: n.env.Guardian,
+		Turns: n.env.Turns, Net: n.egress.Wrap(n.env.Net), Logs: n.env.Logs, Guardian: n.env.Guardian, Incarnation: n.newIncarnation(),
 	}, settings(n.config))
 	return err
 }

@@ -52,6 +52,7 @@ var layers = []struct {
 	{paths: []string{"daemon/icmap", "daemon/objdb"}, among: true},
 	{paths: []string{"daemon/config"}},
 	{paths: []string{"daemon/internal/conflint", "daemon/internal/confconvert"}},
+	{paths: []string{"daemon/internal/incarnation"}},
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
 	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit"}},
@@ -101,7 +102,7 @@ var pure = []string{
 	"libcorosync-go/cabi", "libcorosync-go/ipcmsg", "libcorosync-go/replica",
 	"libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
-	"daemon/totem/internal/detector", "daemon/knet/internal/relay",
+	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/incarnation",
 	"tests/history", "tests/internal/faults",
 }
 

@@ -60,6 +60,8 @@ func (c *Cluster) afflict(h *host, f faults.Fault) {
 		} else {
 			h.diskTime = time.Hour
 		}
+	case faults.Clone:
+		c.startClone(h, f.SameAddress)
 	case faults.Narrow:
 		rate := f.BitsPerSecond / 8
 		link := simnet.Bottleneck{Rate: rate, Limit: max(int(float64(rate)*f.Delay.Seconds()), 2*simnet.DefaultMTU)}

@@ -29,6 +29,8 @@ type Link struct {
 	pinged  clock.Instant `handover:"pinged"`  // 0: never, or a ping is wanted now
 	ponged  clock.Instant `handover:"ponged"`  // 0: no answer since it was down
 	follows bool          `handover:"follows"` // the last ping went out with an answer
+	recent  roundTrip     `handover:"-"`
+	recheck bool          `handover:"-"` // see Refused
 	hurried bool          `handover:"-"`
 }
 
@@ -57,7 +59,7 @@ func (l *Link) Hurried() bool { return l.hurried }
 
 // Retry returns how long a ping is awaited before it is repeated, when an answer is urgent.
 func (l *Link) Retry() time.Duration {
-	return min(max(retryInterval, 2*l.Latency.Average()), l.timers.Interval/3)
+	return min(max(retryInterval, 2*l.RoundTrip()), l.timers.Interval/3)
 }
 
 // interval is longer for a link whose last ping went out with the answer to the peer's: the next one will, too.
@@ -84,7 +86,10 @@ func (l *Link) Due(now clock.Instant) bool {
 }
 
 // Pinged says that a ping has been sent.
-func (l *Link) Pinged(now clock.Instant) { l.pinged, l.follows = now, false }
+func (l *Link) Pinged(now clock.Instant) {
+	l.recheck = l.recheck && l.pinged == 0
+	l.pinged, l.follows = now, false
+}
 
 // Seen says that the peer has sent a ping. It reports whether to answer with a ping as well, which counts as sent then.
 //
@@ -113,10 +118,11 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 		return false
 	}
 	l.Latency.add(d, l.timers.Precision)
+	l.recent.add(now, d)
 	if l.up {
 		return false
 	}
-	if l.answers < l.timers.PongCount {
+	if l.answers < l.timers.PongCount && (!l.recheck || sent < l.pinged) {
 		l.answers++
 		return false
 	}
@@ -128,7 +134,7 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 func (l *Link) Force() { l.up, l.once = true, true }
 
 // timeout has room for the way there and back.
-func (l *Link) timeout() time.Duration { return l.timers.Timeout + 2*l.Latency.Average() }
+func (l *Link) timeout() time.Duration { return l.timers.Timeout + 2*l.RoundTrip() }
 
 // Expire reports whether the link has gone down because answers are missing, and since when.
 func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
@@ -151,6 +157,16 @@ func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
 func (l *Link) Down() (was bool) {
 	was = l.up
 	l.up, l.answers, l.ponged, l.hurried = false, 0, 0, false
+	l.recheck = false
+	return was
+}
+
+// Refused is Down for a closed port, which is no fault of the path. If the link was up, a ping is due at once, and the
+// response to that ping restores it.
+func (l *Link) Refused() (was bool) {
+	if was = l.Down(); was {
+		l.pinged, l.recheck = 0, true
+	}
 	return was
 }
 

@@ -112,6 +112,8 @@ type DataHeader struct {
 	Channel   uint8 `handover:"Channel"`
 	// Peer is the far end of a relayed message: its destination, or its origin once it has been forwarded.
 	Peer uint16 `handover:"Peer,optional"`
+	// Incarnation is that of the sender, or 0. It takes bytes 4 and 5.
+	Incarnation uint16 `handover:"-"`
 }
 
 // The channels of relayed messages, which corosync does not use otherwise. A relay adds Forwarded.
@@ -128,6 +130,7 @@ func (h *DataHeader) Relayed() bool { return h.Channel >= RelayData }
 func (h *DataHeader) Put(p []byte, node uint16) {
 	p = p[:DataLen]
 	putHeader(p, Data, node)
+	binary.BigEndian.PutUint16(p[dataIncarnation:], h.Incarnation)
 	binary.BigEndian.PutUint16(p[6:], h.Seq)
 	p[8], p[9], p[10], p[11], p[12], p[13] = h.Compress, 0, 0, h.Fragments, h.Fragment, h.Channel
 	if h.Broadcast {
@@ -154,6 +157,7 @@ func ParseData(p []byte) (h DataHeader, payload []byte, err error) {
 		Fragment:  p[12],
 		Channel:   p[13],
 	}
+	h.Incarnation = Incarnation(p)
 	if h.Relayed() {
 		h.Broadcast, h.Peer = false, binary.BigEndian.Uint16(p[9:])
 	}
@@ -189,6 +193,8 @@ type PingHeader struct {
 	// Relays says that the sender accepts and forwards relayed messages. It is the last byte of the time, which is free
 	// when Expands is set.
 	Relays bool
+	// Incarnation is that of the sender of the Ping, or 0. It requires Expands.
+	Incarnation uint16
 }
 
 // Put writes a whole Ping of node to p, which has room for PingLen bytes.
@@ -207,6 +213,7 @@ func (h *PingHeader) Put(p []byte, node uint16) {
 	}
 	if h.Expands {
 		p[5] = 1
+		binary.BigEndian.PutUint16(p[pingIncarnation:], h.Incarnation)
 		if h.Relays {
 			p[22] = 1
 		}
@@ -219,14 +226,16 @@ func ParsePing(p []byte) (PingHeader, error) {
 	const second = 1e9
 	sec, nsec := binary.LittleEndian.Uint64(p[7:]), binary.LittleEndian.Uint64(p[15:])
 	relays := p[5] == 1 && p[22] == 1
-	if relays {
-		nsec &^= 1 << 56
+	var incarnation uint16
+	if p[5] == 1 {
+		sec, nsec = sec&(1<<48-1), nsec&(1<<32-1)
+		incarnation = binary.BigEndian.Uint16(p[pingIncarnation:])
 	}
 	h := PingHeader{
 		Link:  p[6],
 		Time:  int64(sec*second + nsec),
 		Seq:   binary.BigEndian.Uint16(p[23:]),
-		Timed: p[25] == 1, Expands: p[5] == 1, Relays: relays,
+		Timed: p[25] == 1, Expands: p[5] == 1, Relays: relays, Incarnation: incarnation,
 	}
 	switch {
 	case h.Link >= MaxLinks:

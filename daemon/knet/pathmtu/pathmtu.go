@@ -122,7 +122,7 @@ func (s *Search) Forget() {
 func (s *Search) Used() { s.used = true }
 
 // Probe returns what is to be sent now: the size that the packet names, and its length before encryption. Size 0 means
-// nothing. rtt is the average latency of the link.
+// nothing. rtt is the recent round trip of the link.
 func (s *Search) Probe(now clock.Instant, rtt time.Duration) (size, length int) {
 	if s.set.Fixed > 0 {
 		return 0, 0

@@ -12,10 +12,16 @@ import (
 // when it is more than maxPartial numbers old.
 const maxPartial = 32
 
-// stale is the age at which fragments no longer belong to those that come now. They are of the peer's last life,
-// in which another message had the same number. The Pings that tell of a restart may be lost. Fragments of one
-// message leave the peer together.
-const stale = 100 * time.Millisecond
+// A restarted peer uses the same numbers for other messages, whose fragments must not be mixed. Its incarnation tells them
+// apart. For a peer without one, only the gap between two fragments does.
+const (
+	// longestGap normally applies.
+	longestGap = 10 * time.Second
+	// stale applies to a peer without an incarnation that may have restarted: for restartPeriod after its window was cleared,
+	// and to a message whose number a later Ping has reported as unused.
+	stale         = 100 * time.Millisecond
+	restartPeriod = 3 * time.Second
+)
 
 // Reasons why a Data makes no message.
 var (
@@ -62,6 +68,9 @@ type Peer struct {
 
 	gotData bool   `handover:"gotData"` // since the last untimed Ping
 	untimed uint16 `handover:"untimed"`
+
+	incarnation   uint16        `handover:"incarnation,optional"`
+	cautiousUntil clock.Instant `handover:"-"` // the end of restartPeriod
 }
 
 // partial is a message of which fragments are missing.
@@ -74,6 +83,7 @@ type partial struct {
 	size              int                     `handover:"size"` // of all fragments but the last; 0: none has come
 	last              int                     `handover:"last"` // size of the last one; 0: it has not come
 	buf               []byte                  `handover:"buf"`
+	suspect           bool                    `handover:"-"` // a Ping has reported its number as unused
 }
 
 // New returns a peer of which nothing is known.
@@ -84,6 +94,13 @@ func New(pool *Pool) *Peer { return &Peer{pool: pool} }
 // A message of one fragment is payload itself. Any other one is in a buffer that the caller has to give back
 // ([Pool.Put]).
 func (p *Peer) Data(now clock.Instant, h *packet.DataHeader, payload []byte) (message []byte, err error) {
+	if h.Incarnation != p.incarnation {
+		p.incarnation = h.Incarnation
+		p.Clear(0)
+	}
+	if p.last == 0 {
+		p.cautiousUntil = now.Add(restartPeriod)
+	}
 	p.gotData = true
 	p.move(h.Seq)
 	if p.seen.get(h.Seq) {
@@ -94,7 +111,7 @@ func (p *Peer) Data(now clock.Instant, h *packet.DataHeader, payload []byte) (me
 		return payload, nil
 	}
 	i := p.find(h.Seq)
-	if i >= 0 && now.Sub(p.partial[i].at) > stale {
+	if i >= 0 && now.Sub(p.partial[i].at) > p.allowedGap(&p.partial[i]) {
 		p.drop(i)
 		i = p.start(h)
 	}
@@ -122,6 +139,13 @@ func (p *Peer) Data(now clock.Instant, h *packet.DataHeader, payload []byte) (me
 	p.drop(i)
 	p.seen.set(h.Seq)
 	return message, nil
+}
+
+func (p *Peer) allowedGap(m *partial) time.Duration {
+	if p.incarnation == 0 && (m.suspect || m.at < p.cautiousUntil) {
+		return stale
+	}
+	return longestGap
 }
 
 // add puts a fragment in its place.
@@ -219,6 +243,11 @@ func (p *Peer) Ping(seq uint16, timed bool) {
 	if timed {
 		if seq == 0 && p.last != 0 {
 			p.Clear(0)
+		}
+		for i := range p.partial {
+			if m := &p.partial[i]; int16(m.Seq-seq) > 0 {
+				m.suspect = true
+			}
 		}
 		return
 	}

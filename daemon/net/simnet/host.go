@@ -20,6 +20,7 @@ type Host struct {
 	sockets  []*socket
 	monitors []*monitor
 
+	neighbours    map[netip.Addr]*iface // see Attract
 	dropSegmented func(segments [][]byte) bool
 }
 

@@ -207,7 +207,7 @@ func (s *socket) send(data []byte, to netip.AddrPort, stats *net.SendStats) {
 		return
 	}
 	if !group {
-		if dest := n.addrs[to.Addr()]; dest != nil && dest.link == i.link {
+		if dest := i.host.resolve(to.Addr()); dest != nil && dest.link == i.link {
 			n.carry(s, dest, to, data, left)
 		}
 		return

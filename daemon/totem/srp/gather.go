@@ -165,6 +165,9 @@ func (m *Machine) receiveJoin(frame []byte) {
 		m.seqMax = j.RingSeq
 	}
 	leaver, why := j.Departure(frame)
+	if m.departedEarlier(leaver, j.RingSeq) {
+		return
+	}
 	if !j.IsLeave() && leaver == 0 {
 		m.hear(p.from, frame[wire.JoinLen+4*(len(j.Proc)+len(j.Failed)):], j.Foreign)
 	} else if m.memb.has(leaver) && !later(m.lastRing().ID.Seq, j.RingSeq) {

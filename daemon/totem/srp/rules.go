@@ -34,6 +34,8 @@ const (
 	// ruleWindowExcludesOwn: a node's own messages of the last rotation do not count against the window, and a sum beyond
 	// the window does not wrap around.
 	ruleWindowExcludesOwn
+	// ruleIgnoreOldDeparture: a LEAVE from before the last ring is ignored in GATHER too. Otherwise it evicts a restarted node.
+	ruleIgnoreOldDeparture
 	// ruleSafeDelivery: a safe message waits until all members have it, and the messages of an abandoned recovery are kept,
 	// because a member that completed it may have delivered them as safe.
 	ruleSafeDelivery

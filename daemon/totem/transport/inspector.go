@@ -39,4 +39,6 @@ type PeerEvidence struct {
 	RefusedAt clock.Instant
 	// NarrowedAt is when packets of a size that had worked last stopped arriving without an ICMP error.
 	NarrowedAt clock.Instant
+	// Duplicate is the source address of a second daemon with the same node ID, while one is running.
+	Duplicate netip.Addr
 }

@@ -38,6 +38,8 @@ type Env struct {
 	Logs  logsys.Factory
 	// Guardian, optional, keeps what tells the others of the death of this process.
 	Guardian net.Guardian
+	// Incarnation, optional, identifies this start of the daemon to its peers. Its low byte is not 0.
+	Incarnation uint16
 }
 
 // Handler receives what a transport reports. It is called from the owner loop, and never from within a call of the
@@ -61,7 +63,7 @@ type Transport interface {
 
 	// Send sends packets. To each node they leave in the order of the batch; a lost or refused datagram is no error,
 	// the protocol sends again. A unicast to a node that is no member, or to this node, is dropped. The frames are not
-	// kept after the call.
+	// kept after the call. With Env.Incarnation, udp and udpu overwrite the target field of their headers.
 	Send(batch []Packet)
 	// Discard drops what has arrived and has not been read. Called from Handler.Receive, it may overwrite the frames of
 	// that call.

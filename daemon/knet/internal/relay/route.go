@@ -45,7 +45,12 @@ type Route struct {
 	restored clock.Instant `handover:"restored"` // since when the direct path has not failed; 0 while it has
 	returned clock.Instant `handover:"returned"` // when traffic last returned to it
 	hold     time.Duration `handover:"hold"`
+
+	roundTrip time.Duration `handover:"-"`
 }
+
+// SetRoundTrip extends the timeouts by the round trip through the relay in use.
+func (r *Route) SetRoundTrip(d time.Duration) { r.roundTrip = d }
 
 // Via returns the relay in use, or 0.
 func (r *Route) Via() uint16 { return r.via }
@@ -57,12 +62,12 @@ func (r *Route) Update(now clock.Instant, direct Direct) {
 	} else if r.restored == 0 {
 		r.restored = now
 	}
-	stale := now.Sub(r.replied) >= staleAfter
+	stale := now.Sub(r.replied) >= staleAfter+r.roundTrip
 	switch {
 	case r.via == 0:
 	case direct == Working && (stale || now.Sub(r.restored) >= r.hold):
 		r.via, r.returned = 0, now
-	case now.Sub(r.replied) >= lostAfter:
+	case now.Sub(r.replied) >= lostAfter+r.roundTrip:
 		r.via = 0
 	}
 	if direct != Failed || r.via != 0 && !stale {
@@ -89,7 +94,7 @@ func (r *Route) Reply(now clock.Instant, via uint16) {
 // Distrust reports that a node is unreachable. If it is the relay, the search need not wait for a timeout.
 func (r *Route) Distrust(now clock.Instant, node uint16) {
 	if node == r.via {
-		r.replied = min(r.replied, now.Add(-staleAfter))
+		r.replied = min(r.replied, now.Add(-staleAfter-r.roundTrip))
 	}
 }
 

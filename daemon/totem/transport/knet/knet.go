@@ -43,7 +43,9 @@ func New(env transport.Env, s transport.Settings) (*Transport, error) {
 		return nil, err
 	}
 	t := &Transport{turns: env.Turns, log: env.Logs.Logger("TOTEM"), set: s}
-	t.handle = knet.New(knet.Env{Turns: env.Turns, Network: env.Net, Log: env.Logs.Logger("KNET"), Guardian: env.Guardian}, (*receiver)(t))
+	t.handle = knet.New(knet.Env{
+		Turns: env.Turns, Network: env.Net, Log: env.Logs.Logger("KNET"), Guardian: env.Guardian, Incarnation: env.Incarnation,
+	}, (*receiver)(t))
 	return t, nil
 }
 

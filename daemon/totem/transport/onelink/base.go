@@ -9,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/net"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // DefaultPort is the port without totem.interface.mcastport.
@@ -64,6 +65,9 @@ type Base struct {
 	rejected, rejectedBytes uint64
 	will                    []byte // see Bequeath
 
+	senders map[totem.NodeID]*sender
+	kept    [][]byte // the accepted frames of a batch
+
 	evidence   map[totem.NodeID]transport.PeerEvidence
 	probeReply func(from totem.NodeID, id uint8, large bool)
 }
@@ -92,6 +96,7 @@ func (b *Base) Apply(s *transport.Settings) error {
 	for i := range s.Members {
 		b.listed[Plain(s.Members[i].Addrs[0])] = s.Members[i].ID
 	}
+	b.makeSenders()
 	b.makePeers()
 	b.keepWill()
 	return nil
@@ -195,6 +200,7 @@ func (b *Base) keepWill() {
 	case len(b.will) == 0 || !b.Local().IsValid():
 		b.env.Guardian.Keep(nil, nil)
 	default:
+		wire.MarkIncarnation(b.will, b.Settings.Node, b.env.Incarnation)
 		b.env.Guardian.Keep([][]byte{b.will}, b.parts.Ways())
 	}
 }

@@ -1,6 +1,8 @@
 package onelink
 
 import (
+	"fmt"
+
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/lcr/handover"
 )
@@ -13,6 +15,12 @@ func (b *Base) Hand(s *handover.State, h transport.Handler) {
 	s.Value("received", &received)
 	s.Value("rejected", &b.rejected)
 	s.Value("rejected bytes", &b.rejectedBytes)
+	s.Optional("incarnation", &b.env.Incarnation)
+	for _, peer := range b.Peers {
+		if from := b.senders[peer.ID]; from != nil {
+			s.Optional(fmt.Sprintf("incarnations %d", peer.ID), &from.runs)
+		}
+	}
 	if s.Saving() {
 		if !b.binding.reported {
 			s.Later("the network interface has not been detected yet")

@@ -28,7 +28,13 @@ func (b inspector) Interfaces() []transport.Interface {
 	return []transport.Interface{{Configured: b.binding.addr, State: b.binding.state}}
 }
 
-func (b inspector) Peer(id totem.NodeID) transport.PeerEvidence { return b.evidence[id] }
+func (b inspector) Peer(id totem.NodeID) transport.PeerEvidence {
+	e := b.evidence[id]
+	if s := b.senders[id]; s != nil {
+		e.Duplicate = s.runs.Duplicate(b.env.Turns.Now())
+	}
+	return e
+}
 
 func (b *Base) sendProbe(to totem.NodeID, p wire.Probe, size int) {
 	if p.From = b.Settings.Node; b.parts.Send != nil {

@@ -37,26 +37,38 @@ func (b *Base) read() {
 	}
 }
 
-// accepted returns the frames from addresses that are accepted, but for those with another node's name.
+// accepted returns the frames from addresses that are accepted, but for those with another node's name or incarnation.
 func (b *Base) accepted() [][]byte {
 	frames, from := b.rx.Frames(), b.rx.From()
-	kept := frames[:0]
+	b.kept = b.kept[:0]
+	now := b.env.Turns.Now()
 	var last netip.Addr
+	var listed *sender
 	ok := false
 	for i, f := range frames {
 		if a := from[i].Addr(); i == 0 || a != last {
-			last, ok = a, b.parts.Accept(a)
+			last, ok, listed = a, b.parts.Accept(a), b.senders[b.listed[a]]
 		}
-		if ok && !b.misnamed(last, f) {
-			if !b.probed(f) {
-				kept = append(kept, f)
-			}
-		} else {
+		switch s, run := b.identify(listed, f); {
+		case !ok || run == 0 && b.misnamed(last, f):
 			b.rejected++
 			b.rejectedBytes += uint64(len(f))
+			if s != nil {
+				b.reject(now, s, run, last)
+			}
+		case s != nil:
+			b.screen(now, s, run, last, f)
+		default:
+			b.keep(f)
 		}
 	}
-	return kept
+	return b.kept
+}
+
+func (b *Base) keep(frame []byte) {
+	if !b.probed(frame) {
+		b.kept = append(b.kept, frame)
+	}
 }
 
 // misnamed reports whether a frame is of a node that bears another one's name. So it is if their files number the nodes differently. The

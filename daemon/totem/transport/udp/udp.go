@@ -88,6 +88,7 @@ func (t *Transport) Send(batch []transport.Packet) {
 	if !t.Up() {
 		return
 	}
+	t.Mark(batch)
 	multicasts := false
 	for i := 0; i < len(batch); {
 		t.Tx.NewRun()

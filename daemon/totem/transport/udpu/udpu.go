@@ -84,6 +84,7 @@ func (t *Transport) Send(batch []transport.Packet) {
 	if !t.Up() || len(t.Peers) == 0 {
 		return
 	}
+	t.Mark(batch)
 	for i := 0; i < len(batch); {
 		if to := batch[i].To; to != 0 {
 			if a := t.Peer(to); a != nil {

@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/net/simnet"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// cloneOffset is added to a node ID to number the machine of its clone.
+const cloneOffset totem.NodeID = 1000
+
+// clone boots a copy of a host's disk on another machine. Unicasts still reach the original. The copy has a Cluster of its
+// own, because no property holds for what it records.
+func (c *Cluster) clone(h *host, sameAddress bool) *host {
+	apart := &Cluster{
+		Seed: c.Seed, Plan: c.Plan, files: c.files, opt: c.opt, rnd: c.rnd, world: c.world, net: c.net, hosts: c.hosts,
+		begin: c.begin, tokens: c.tokens, faults: map[string]int{}, excused: map[string]int{},
+	}
+	twin := &host{c: apart, id: h.id, conf: h.conf, rate: h.rate, cRules: h.cRules, stored: h.stored, older: h.older}
+	if sameAddress {
+		twin.card = h.card.Clone(simnet.ID(h.id + cloneOffset))
+	} else {
+		twin.card = c.net.addHost(h.id + cloneOffset)
+		for link := range maxLinks {
+			twin.conf = strings.Replace(twin.conf, addrOf(h.id, link).String()+"\n", addrOf(h.id+cloneOffset, link).String()+"\n", 1)
+		}
+	}
+	twin.boot()
+	return twin
+}
+
+// startClone runs a clone until Heal. With the same address, half of the runs have a network that pins the address to the
+// original. In the others, each machine takes over a peer's ARP entry whenever it refreshes its own entry for that peer.
+func (c *Cluster) startClone(h *host, sameAddress bool) {
+	twin := c.clone(h, sameAddress)
+	if sameAddress && c.rnd.IntN(2) == 0 {
+		c.faults["clone competes for ARP entries"]++
+		// Both machines act as the node in turn, each with its own disk, so its ring IDs are no longer unique.
+		c.Plan.OldDisk = true
+		refresh := func(owner *host) {
+			c.repeat(between(c.rnd, 20*time.Second, 50*time.Second), func() {
+				c.log(h, "fault", "ARP refresh; by the clone: %t", owner == twin)
+				for _, peer := range c.hosts {
+					c.world.After(c.exp(100*time.Millisecond), func() {
+						if !c.final {
+							owner.card.Attract(peer.card, simnet.AllLinks)
+						}
+					})
+				}
+			})
+		}
+		refresh(twin)
+		c.world.After(c.exp(20*time.Second), func() { refresh(h) })
+	}
+	c.removeAtHeal(twin, h)
+}
+
+func (c *Cluster) removeAtHeal(twin, original *host) {
+	if !c.final {
+		c.world.After(100*time.Millisecond, func() { c.removeAtHeal(twin, original) })
+		return
+	}
+	if twin.up() {
+		twin.proc.kill("clone removed")
+	}
+	for _, peer := range c.hosts {
+		original.card.Attract(peer.card, simnet.AllLinks)
+	}
+}
