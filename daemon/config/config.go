@@ -100,6 +100,8 @@ type Params struct {
 	CancelHoldOnRetrans uint32 `handover:"CancelHoldOnRetrans"` // 0 or 1
 	// NoUDPSegmentation is set by udp_segmentation: off.
 	NoUDPSegmentation bool `handover:"NoUDPSegmentation,optional"`
+	// NoQuarantine is set by quarantine: off.
+	NoQuarantine bool `handover:"NoQuarantine,optional"`
 
 	KnetPMTUDIntervalS       uint32 `handover:"KnetPMTUDIntervalS"`
 	KnetMTU                  uint32 `handover:"KnetMTU"`                  // bytes; 0 automatic
@@ -369,6 +371,8 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 	p.WindowSet, p.MaxMsgsSet = set("totem.window_size"), set("totem.max_messages")
 	segmentation, _ := m.GetString("totem.udp_segmentation")
 	p.NoUDPSegmentation = segmentation == "off" && deleted != "totem.udp_segmentation"
+	quarantine, _ := m.GetString("totem.quarantine")
+	p.NoQuarantine = quarantine == "off" && deleted != "totem.quarantine"
 	p.KnetCompressionLevel = 0
 	if n, err := m.GetInt32("totem.knet_compression_level"); err == nil && deleted != "totem.knet_compression_level" {
 		p.KnetCompressionLevel = n

@@ -25,7 +25,6 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 	for i := range c.Nodes {
 		nodes[i] = totem.NodeID(c.Nodes[i].NodeID)
 	}
-	quarantine, _ := n.db.GetString("totem.quarantine")
 	return srp.Config{
 		NodeID:                      totem.NodeID(c.NodeID),
 		Nodes:                       nodes,
@@ -50,7 +49,7 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		CancelTokenHoldOnRetransmit: t.CancelHoldOnRetrans != 0,
 		Congestion:                  congestion,
 		Quorum:                      quorumRules{n},
-		NoQuarantine:                quarantine == "off",
+		NoQuarantine:                t.NoQuarantine,
 		StartSeq:                    n.env.StartSeq,
 		Check:                       n.env.Check,
 		CRules:                      n.env.CRules,

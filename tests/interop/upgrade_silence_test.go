@@ -47,7 +47,7 @@ func TestSilenceTimeoutBesideRelease(t *testing.T) {
 	c.Node(3).PowerOff()
 	c.WaitRing(formTimeout, 1, 2, 4, 5)
 	took := time.Since(begin)
-	if t.Logf("the C node is out after %v", took); took > 2*time.Second {
-		t.Error("silence_timeout does not apply")
+	if t.Logf("the C node is out after %v", took); took < 9*time.Second {
+		t.Error("the C node was evicted before it would have given up quorum")
 	}
 }

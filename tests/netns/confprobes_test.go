@@ -62,6 +62,17 @@ func confTimerProbes() []confProbe {
 		{key: "totem.silence_timeout", on: two, value: "2000", timed: true, long: true, see: func(l *confLab) string {
 			return cmp.Or(l.whilePeerPaused(`No response for (\d+) ms|Members left: 2`), "0")
 		}},
+		{key: "totem.quarantine", on: confFixture{nodes: 3}, value: "off", timed: true, long: true, see: func(l *confLab) string {
+			before := len(l.node.ReadLog())
+			for range 6 {
+				l.Node(2).Pause()
+				time.Sleep(2500 * time.Millisecond)
+				l.Node(2).Resume()
+				time.Sleep(time.Second)
+			}
+			l.WaitRing(patience)
+			return confChoose(strings.Contains(l.node.ReadLog()[before:], "Quarantining node 2"), "on", "off")
+		}},
 		{key: "totem.token_retransmit", on: two, value: "300", within: 20, timed: true, long: true, see: (*confLab).retransmitInterval},
 		{key: "totem.token_retransmits_before_loss_const", on: two, value: "10", within: 0.5, timed: true, long: true,
 			see: func(l *confLab) string { return confFormat(3000/confNumber(l.retransmitInterval()) - 0.2) }},

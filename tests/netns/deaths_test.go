@@ -19,8 +19,8 @@ func needTime(t *testing.T) {
 	}
 }
 
-// How long the others need to go on without a node whose power is cut, with default timeouts. One node of ours
-// makes that shorter for C nodes too. silence_timeout is the administrator's word that a host does not stand still.
+// How long the others need to go on without a node whose power is cut, with default timeouts.
+// silence_timeout is the administrator's word that a host does not stand still.
 func TestPowerCut(t *testing.T) {
 	needTime(t)
 	var out strings.Builder

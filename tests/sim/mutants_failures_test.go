@@ -5,7 +5,7 @@ const (
 	fileGraph      = "totem/earshot/graph.go"
 	fileDetection  = "totem/srp/detection.go"
 	fileClique     = "totem/internal/detector/clique.go"
-	fileHoldDown   = "totem/internal/detector/holddown.go"
+	fileHoldDown   = "totem/internal/detector/quarantine.go"
 	fileSuspicion  = "totem/internal/detector/suspicion.go"
 	fileMembership = "totem/srp/membership.go"
 	fileOrdering   = "totem/srp/ordering.go"
@@ -33,9 +33,9 @@ var failureMutants = []codeMutant{
 	{name: "an excluded node is not refused", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
 		{"on totem.RingID) bool {\n", "on totem.RingID) bool {\n	if MUTANT {\n		return false\n	}\n"}}},
 	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{
-		{"bool { return slices.Contains(d.holdDown.held, id) }", "bool { return !MUTANT && slices.Contains(d.holdDown.held, id) }"}}},
+		{"		slices.Contains(d.quarantine.held, id) ||", "		!MUTANT && slices.Contains(d.quarantine.held, id) ||"}}},
 	{name: "hold-down ends before the matrix converges", file: fileHoldDown, in: "totem/internal/detector", by: "TestHoldDown", edits: []edit{
-		{"	if now.Sub(d.holdDown.since) >=", "	if MUTANT || now.Sub(d.holdDown.since) >="}}},
+		{"	if now.Sub(d.quarantine.since) >=", "	if MUTANT || now.Sub(d.quarantine.since) >="}}},
 	{name: "an acknowledgement does not end the hold-down", file: fileGather, by: "TestSendOnlyCNode", edits: []edit{
 		{"	case p.includes(m.id):", "	case !MUTANT && p.includes(m.id):"}}},
 	{name: "who is never seen is never missed", file: fileEars, by: "TestDeafNewcomer", edits: []edit{
@@ -73,10 +73,25 @@ var failureMutants = []codeMutant{
 		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{
 		{"|| now.Sub(s.checkAt) >", "|| !MUTANT && now.Sub(s.checkAt) >"}}},
-	{name: "C nodes in COMMIT are accused", file: fileSuspicion, by: "TestSlowCommitAmongCNodes", edits: []edit{
+	{name: "C nodes in COMMIT are accused", file: fileSuspicion, in: "totem/internal/detector", by: "TestSuspicion", edits: []edit{
 		{"|| committing &&", "|| !MUTANT && committing &&"}}},
 	{name: "an isolated node keeps its quorum to the end", file: fileRemaining, by: "TestMinorityLosesQuorumFirst", edits: []edit{
 		{"&& !lost.has(id) &&", "&& (MUTANT || !lost.has(id)) &&"}}},
+
+	{name: "a member that may keep quorum is evicted early", file: "totem/internal/detector/terms.go", by: "TestEarlyEvictionNeedsAnAnnouncement", edits: []edit{
+		{"	d.terms.members = next\n", "	if !MUTANT {\n		d.terms.members = next\n	}\n"}}},
+	{name: "no quarantine", file: "totem/internal/detector/probation.go", by: "TestFlappingNode", edits: []edit{
+		{"	if r.until != 0 || !d.dispensable(", "	if MUTANT || r.until != 0 || !d.dispensable("}}},
+	{name: "a quarantine costs quorum", file: "totem/internal/detector/probation.go", by: "TestQuarantine", edits: []edit{
+		{"	if len(excluded) == 0 ||", "	if MUTANT || len(excluded) == 0 ||"}}},
+	{name: "a returning node is believed", file: fileGather, by: "TestReturningNodeEvictsNobody", edits: []edit{
+		{"	if m.accusesHealthier(p) {", "	if !MUTANT && m.accusesHealthier(p) {"}}},
+	{name: "a recovery that others completed is abandoned", file: fileGather, by: "TestFailureInTheLastRotationOfARecovery", edits: []edit{
+		{"	m.completeRecovery()\n", "	if !MUTANT {\n		m.completeRecovery()\n	}\n"}}},
+	{name: "large frames are retransmitted whole", file: "totem/srp/slices.go", by: "TestLossOfFragmentsIsMasked", edits: []edit{
+		{"{ return c.NetMTU > usualFrame", "{ return !MUTANT && c.NetMTU > usualFrame"}}},
+	{name: "the estimate of a rotation never expires", file: "totem/srp/roundtrip.go", by: "TestRoundTripRises", edits: []edit{
+		{"	if rotation <= 2*base {", "	if MUTANT || rotation <= 2*base {"}}},
 
 	{name: "multicasts are not relayed", file: fileRelay, in: "knet", by: "TestRelay", edits: []edit{
 		{"m.To == 0 || m.To == n.ID", "m.To == 0 && !MUTANT || m.To == n.ID"}}},

@@ -17,6 +17,7 @@ func later(a, b uint64) bool { return int64(a-b) > 0 }
 
 // enterGather starts to look for the members of a new ring, or starts again.
 func (m *Machine) enterGather(why Reason) {
+	m.completeRecovery()
 	switch m.state {
 	case Operational:
 		// What can be delivered on the old ring is, also if a token was about to come first.
@@ -106,6 +107,7 @@ func (m *Machine) sendJoin() {
 	m.control = j.Append(m.control)
 	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
 	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.controlFrom(from)})
+	m.briefRecalled()
 }
 
 // Leave announces that this node stops. The announcement is all that is left to do.

@@ -72,7 +72,8 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		return
 	}
 	if c.Ring.Seq == 0 {
-		if trailer := frame[wire.HoldCancelLen:]; m.receiveSlice(trailer, c.Foreign) || m.receiveProbe(c.NodeID, trailer, c.Foreign) {
+		trailer := frame[wire.HoldCancelLen:]
+		if m.receiveSlice(trailer, c.Foreign) || m.receiveInstalled(c.NodeID, trailer, c.Foreign) || m.receiveProbe(c.NodeID, trailer, c.Foreign) {
 			return
 		}
 		if m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {
@@ -85,7 +86,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 			return
 		}
 		m.detector.Heartbeat(m.now, c.NodeID)
-		m.hear(c.NodeID, frame[wire.HoldCancelLen:], c.Foreign)
+		m.hear(c.NodeID, trailer, c.Foreign)
 		return
 	}
 	m.stats.TokenHoldCancelRx++

@@ -22,6 +22,7 @@ type membership struct {
 	consensus    nodeSet `handover:"consensus"` // those that have sent the same two sets
 	failedToRecv bool    `handover:"failedToRecv"`
 	leavers      nodeSet `handover:"leavers"` // announced a LEAVE; for the log only
+	recalled     nodeSet `handover:"-"`       // from quarantine, for their votes
 
 	gatherSince clock.Instant `handover:"gatherSince"` // when GATHER was entered from another state
 	ringSince   clock.Instant `handover:"ringSince"`   // when the last ring was installed
@@ -83,7 +84,7 @@ func (s *membership) failDissenters() {
 
 // install makes the ring that was being formed the current one.
 func (s *membership) install(now clock.Instant) {
-	s.state, s.ringSince = Operational, now
+	s.state, s.ringSince, s.recalled = Operational, now, nil
 	s.memb = append(s.memb[:0], s.newMemb...)
 	s.proc = append(s.proc[:0], s.newMemb...)
 	s.failed, s.consensus, s.leavers, s.failedToRecv = s.failed[:0], s.consensus[:0], s.leavers[:0], false

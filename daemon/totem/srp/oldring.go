@@ -8,6 +8,8 @@ import (
 
 // recoveryState brings the members that come from one old ring to the same set of its messages: section 7 of the paper.
 type recoveryState struct {
+	installedBy int `handover:"-"` // members known to have completed this recovery
+
 	// The old ring, as it was when the first COMMIT after OPERATIONAL was entered.
 	oldSaved bool         `handover:"oldSaved"`
 	oldRing  totem.RingID `handover:"oldRing"`

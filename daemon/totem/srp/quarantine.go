@@ -104,7 +104,10 @@ func (m *Machine) evicting(id totem.NodeID) bool {
 // dismiss makes a node without the extensions withdraw: it adopts the failed list of a member, and forms a ring alone.
 func (m *Machine) dismiss(id totem.NodeID) {
 	m.scratch.setMinus(m.proc, nodeSet{id})
-	j := wire.Join{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, RingSeq: m.ring.Seq, Proc: m.proc, Failed: m.scratch}
+	m.sendJoinTo(id, &wire.Join{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, RingSeq: m.ring.Seq, Proc: m.proc, Failed: m.scratch})
+}
+
+func (m *Machine) sendJoinTo(id totem.NodeID, j *wire.Join) {
 	from := len(m.control)
 	m.control = j.Append(m.control)
 	m.emit(Output{Kind: Unicast, To: id, Frame: m.controlFrom(from)})
@@ -112,7 +115,7 @@ func (m *Machine) dismiss(id totem.NodeID) {
 
 // withdrawn takes evidence that a node no longer counts on this one. If it is in quarantine, no timeout needs to pass.
 func (m *Machine) withdrawn(id totem.NodeID) {
-	if m.evicting(id) {
+	if m.evicting(id) && !m.recovering() {
 		m.failed.add(id)
 		m.enterGather(ReasonConsensusTimeout)
 	}
@@ -123,8 +126,25 @@ func (m *Machine) keepQuorum() bool {
 	var remaining nodeSet
 	remaining.setMinus(m.candidates(), m.detector.Suspicion.Lost())
 	before := len(m.proc)
-	m.proc.addAll(m.detector.Needed(remaining))
+	for _, id := range m.detector.Needed(remaining) {
+		if !m.proc.has(id) {
+			m.proc.add(id)
+			m.recalled.add(id)
+		}
+	}
 	return len(m.proc) != before
+}
+
+// briefRecalled sends the nodes whose votes are needed a LEAVE for each failed node. They adopt no failures from outside
+// their ring, and would wait for the consensus timeout, which costs quorum.
+func (m *Machine) briefRecalled() {
+	for _, id := range m.recalled {
+		for _, failed := range m.failed {
+			if !m.failed.has(id) {
+				m.sendJoinTo(id, &wire.Join{SystemFrom: failed, RingSeq: m.ring.Seq, Proc: m.proc, Failed: []totem.NodeID{id, failed}})
+			}
+		}
+	}
 }
 
 // accusesHealthier reports whether a proposal declares a node failed that responds better than its sender. One of the two

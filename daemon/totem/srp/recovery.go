@@ -47,6 +47,7 @@ func (m *Machine) enterRecovery() {
 		m.originateFrom(low)
 	}
 	m.installSeq, m.recoveryVisits = m.startSeq, 0
+	m.installedBy = 0
 	if m.cfg.uses(ruleBoundedRecovery) {
 		m.retransFlgCount, m.rotationCount = 0, 0
 	}
@@ -142,6 +143,7 @@ func (m *Machine) recoveryVisit(t *wire.Token) {
 		t.RetransFlg, m.setRetransFlg, m.retrans.count == 0, m.retransFlgCount, t.ARU)
 	m.log.Debugf("install seq %v aru %v high seq received %v", m.installSeq, m.aru, m.high)
 	if finished {
+		m.announceInstalled()
 		m.enterOperational()
 	}
 }

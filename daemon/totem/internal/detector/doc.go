@@ -1,10 +1,11 @@
-// Package detector is the failure detector of the ring. It advises the membership protocol on three questions, and never
+// Package detector is the failure detector of the ring. It advises the membership protocol on four questions, and never
 // changes the membership itself. docs/membership.md specifies the rules.
 //
 //	question                                    answered by       from
 //	Which nodes are dead?                       [Suspicion]       heartbeats and the suspicions of other members
 //	Which live nodes cannot share our ring?     the clique rule   the connectivity matrix of package earshot
-//	May an excluded node interrupt it again?    hold-down         evidence that the node receives our frames
+//	Which node stalls delivery?                 [Detector.Round]  probes, and the reports of a quorum
+//	May an excluded node interrupt it again?    the quarantine    what the node has cost, and how it responds
 //
 // Wrong advice costs availability, but never safety: Totem agrees on every membership before it is used.
 //

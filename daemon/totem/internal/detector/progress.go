@@ -224,7 +224,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r.charge(now, p.stallFrom, lost)
 		lasts := p.stallTo == now
 		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
-		if repeated || lasts && stall >= max(d.cfg.Token, late+grace) && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
+		long := lasts && stall >= max(d.cfg.Token, late+grace) && r.debt >= late
+		if repeated || long && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
 			d.impose(now, r, candidates)
 		}
 		if lasts && stall >= d.cfg.detection()+grace && now.Sub(r.blamedAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
