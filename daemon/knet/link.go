@@ -80,6 +80,7 @@ const watchRate = 16
 func (l *link) configure() {
 	h := l.local.handle
 	l.live.SetTimers(l.local.set.Timers)
+	l.live.SetDamping(len(h.set.Hosts) == 1) // with more nodes, a majority can quarantine one that flaps
 	if scope := uint32(l.local.state.Index); scope != l.addr.Scope {
 		l.addr = net.NewAddr(l.addr.AddrPort, scope)
 	}

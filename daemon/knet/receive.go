@@ -228,7 +228,7 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 	}
 	if !l.live.Up() && !n.reachable() {
 		switch {
-		case l.live.Answered():
+		case l.live.Answered() && !l.live.Damped():
 			// The peer is faster: for it the link is up. One answer shows that it can hear this node.
 			l.live.Force()
 			h.up(l)

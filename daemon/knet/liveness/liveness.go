@@ -31,6 +31,7 @@ type Link struct {
 	follows bool          `handover:"follows"` // the last ping went out with an answer
 	recent  roundTrip     `handover:"-"`
 	recheck bool          `handover:"-"` // see Refused
+	damping damping       `handover:"-"`
 	hurried bool          `handover:"-"`
 }
 
@@ -112,6 +113,9 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 	if sent <= 0 || sent > now {
 		return false // not an answer to this process
 	}
+	if l.ponged == 0 {
+		l.damping.respondingAt = now
+	}
 	l.ponged = now
 	d := now.Sub(sent)
 	if d > l.timers.Timeout {
@@ -122,7 +126,7 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 	if l.up {
 		return false
 	}
-	if l.answers < l.timers.PongCount && (!l.recheck || sent < l.pinged) {
+	if l.answers < l.timers.PongCount && (!l.recheck || sent < l.pinged) || l.Damped() {
 		l.answers++
 		return false
 	}
@@ -150,6 +154,7 @@ func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
 		l.ponged = now.Add(max(l.interval(), l.timers.Interval) - l.timeout())
 		return false, 0
 	}
+	l.damping.timedOut(now, l.timers)
 	return l.Down(), silence
 }
 
@@ -164,6 +169,7 @@ func (l *Link) Down() (was bool) {
 // Refused is Down for a closed port, which is no fault of the path. If the link was up, a ping is due at once, and the
 // response to that ping restores it.
 func (l *Link) Refused() (was bool) {
+	l.damping.flapping = false
 	if was = l.Down(); was {
 		l.pinged, l.recheck = 0, true
 	}

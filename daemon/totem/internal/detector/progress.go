@@ -15,8 +15,11 @@ import (
 
 const (
 	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is charged.
+	// While the token circulates, retransmissions may take until late.
 	probeAfter  = 300 * time.Millisecond
 	chargeAfter = 500 * time.Millisecond
+	// surcharge is added for each stall, so that many short ones weigh more than their sum.
+	surcharge = 300 * time.Millisecond
 	// late is the delay beyond which a reply, or this node's own timer, is of no use to a ring.
 	late = time.Second
 	// grace lets upstream's timeouts expire first when a node has simply died.
@@ -34,6 +37,8 @@ type progress struct {
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
+	// tokenMissedAt is the last round at which the token was overdue.
+	tokenMissedAt clock.Instant
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -81,8 +86,11 @@ func (d *Detector) stallsAt() clock.Instant {
 
 func (d *Detector) countStall(now clock.Instant) {
 	p := &d.progress
-	if p.idle || now.Sub(p.since) < chargeAfter {
+	if stall := now.Sub(p.since); p.idle || stall < chargeAfter || stall < late && p.tokenMissedAt <= p.since {
 		return
+	}
+	if p.stallFrom != p.since {
+		p.uncharged += surcharge
 	}
 	// A culprit is identified within one token timeout or little more. Time beyond that had another cause.
 	p.uncharged = min(p.uncharged+now.Sub(max(p.since, p.stallTo)), d.cfg.Token+2*late)
@@ -128,14 +136,17 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		*p = progress{since: p.since, idle: p.idle}
 		return Advice{}
 	}
-	p.roundAt = now
+	if p.roundAt = now; now.Sub(max(tokenAt, p.since)) >= probeAfter {
+		p.tokenMissedAt = now
+	}
 	targets := d.targets(candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.compare(d.cfg.patience(), d.quorateWith)
 	if slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return slices.Contains(candidates, id) && !d.Responds(id) }) {
 		p.explainedAt = now
 	}
-	if d.unexplained(now) {
+	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
+	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
 		p.paths.countQueued(d.cfg.patience())
 		p.paths.compare(d.cfg.patience(), d.quorateWith)
 	}
