@@ -35,7 +35,8 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 // noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it waits
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
-	idle := m.tokenHeld && t.ARU == t.Seq
+	// One rotation before the hold, other members already retransmit the token at the slow interval.
+	idle := t.ARU == t.Seq && (m.tokenHeld || m.seqUnchanged >= max(m.cfg.SeqnoUnchangedConst-1, 1))
 	waiting := min(m.backlog(), uint32(milestoneBytes/max(m.cfg.NetMTU, 1)))
 	if !m.waitingTransAck && m.milestone.reached(t, m.delivered, sent, waiting) || idle {
 		m.detector.Progress(m.now, idle)

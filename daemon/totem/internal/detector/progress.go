@@ -70,10 +70,10 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 	d.progress.since, d.progress.idle = now, idle
 }
 
-// Waiting reports that the ring is no longer idle. The time for which the token may be held is no stall.
+// Waiting reports that the ring is no longer idle. Until then, a held or lost token has delayed nobody.
 func (d *Detector) Waiting(now clock.Instant) {
 	if p := &d.progress; p.idle || p.since == 0 {
-		p.since, p.idle = max(min(now, p.since.Add(d.cfg.Hold)), d.quarantine.started), false
+		p.since, p.idle = max(min(now, d.stallsAt()), d.quarantine.started), false
 	}
 }
 
