@@ -67,7 +67,7 @@ func (m *Monitor) publish() {
 		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
 		examineDuplicates(cfg, m.last.Duplicates),
-		examineRelays(cfg, m.last.Relayed), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
+		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
@@ -68,14 +70,16 @@ func nodeName(cfg *config.Config, id uint32) string {
 	return cmp.Or(name, fmt.Sprint("node ", id))
 }
 
-// examineRelays reports the nodes that are reached only through another one.
-func examineRelays(cfg *config.Config, relayed map[uint32]uint32) []finding {
-	if len(relayed) == 0 {
-		return nil
-	}
+// examineRelays reports the nodes that are reached only through another one, unless a quarantine separates them from this node.
+func examineRelays(cfg *config.Config, relayed map[uint32]uint32, d srp.Detection) []finding {
 	var paths []string
 	for _, id := range slices.Sorted(maps.Keys(relayed)) {
-		paths = append(paths, nodeName(cfg, id)+" through "+nodeName(cfg, relayed[id]))
+		if _, quarantined := d.Quarantined[totem.NodeID(id)]; !quarantined {
+			paths = append(paths, nodeName(cfg, id)+" through "+nodeName(cfg, relayed[id]))
+		}
+	}
+	if len(paths) == 0 || d.Isolated {
+		return nil
 	}
 	return []finding{{"relayed", "no direct link works; relaying to " + strings.Join(paths, ", "),
 		"The membership is intact, but only Corosync's traffic is relayed. Other traffic between these nodes, such as storage replication, may be cut.",

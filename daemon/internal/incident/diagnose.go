@@ -135,6 +135,7 @@ func (d *diagnosis) whyInterrupted() verdict {
 // network returns the cause that the paths show. accounted is false if the account of the node that left is missing.
 func (d *diagnosis) network(accounted bool) verdict {
 	if v, ok := d.apply(pathRules, d.crosses); ok {
+		v.cleared = d.notQuarantined()
 		return v
 	}
 	// Heavy loss also makes nodes miss each other, so the remaining causes wait for the probes.

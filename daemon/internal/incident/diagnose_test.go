@@ -101,3 +101,16 @@ func TestClassify(t *testing.T) {
 		t.Errorf("outage %s, black hole %s", outage, hole)
 	}
 }
+
+func TestLossIsBlamedOnTheQuarantinedEnds(t *testing.T) {
+	rec := &record{
+		Incident: ipcmsg.Incident{Left: []ipcmsg.Departure{{Node: 4}, {Node: 5}}},
+		Basis: basis{Before: []uint32{1, 2, 3, 4, 5}, Token: 1000, Own: []fact{
+			{Kind: factLoss, Node: 1, Peer: 4}, {Kind: factLoss, Node: 2, Peer: 5},
+			{Kind: factQuarantined, Node: 4}, {Kind: factQuarantined, Node: 5},
+		}},
+	}
+	if rec.revise(1, testName); rec.Summary != "n4, n5 left: packet loss at n4, n5" {
+		t.Error(rec.Summary)
+	}
+}

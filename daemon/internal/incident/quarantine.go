@@ -1,6 +1,10 @@
 package incident
 
-import "github.com/corosync-go/corosync/daemon/totem"
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+)
 
 // quarantined returns a fact for each node that a quarantine has separated from the others.
 func (r *Recorder) quarantined(rec *record) (facts []fact) {
@@ -17,4 +21,11 @@ func (r *Recorder) quarantined(rec *record) (facts []fact) {
 		}
 	}
 	return facts
+}
+
+// notQuarantined returns the former members that the failure detector has not blamed.
+func (d *diagnosis) notQuarantined() []uint32 {
+	return slices.DeleteFunc(slices.Clone(d.Basis.Before), func(id uint32) bool {
+		return len(d.match(factQuarantined, func(f *fact) bool { return f.Node == id })) > 0
+	})
 }

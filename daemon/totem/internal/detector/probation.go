@@ -109,8 +109,8 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	}
 	r.probation = min(max(2*r.probation, r.lasted*5/4, d.cfg.detection()), d.cfg.longestProbation())
 	r.until, r.seenAt = now.Add(r.probation), now
-	d.cfg.Logf("Quarantining node %d: it has stalled delivery for %d ms. It is readmitted after responding reliably for %d ms, "+
-		"or when it restarts.", r.id, r.debt.Milliseconds(), r.probation.Milliseconds())
+	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery. It is readmitted after responding reliably for %d ms, "+
+		"or when it restarts.", r.id, r.probation.Milliseconds())
 }
 
 // countAttempts follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
@@ -147,7 +147,7 @@ func (d *Detector) review(now clock.Instant) {
 	}
 	q.records = slices.DeleteFunc(q.records, func(r record) bool { return r.until == 0 && r.debtAt(now) == 0 })
 	if now.Sub(q.excludedAt) > d.cfg.longestProbation() {
-		q.excludedBy = nil
+		d.endIsolation()
 	}
 }
 

@@ -109,7 +109,14 @@ func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member,
 		}
 		q.excludedBy, q.excludedAt = with(q.excludedBy, from), now
 	case now.Sub(q.excludedAt) > rounds*d.cfg.interval():
-		q.excludedBy = nil
+		d.endIsolation()
+	}
+}
+
+func (d *Detector) endIsolation() {
+	if d.Isolated() {
+		d.cfg.Logf("This node is no longer quarantined.")
+		d.quarantine.excludedBy = nil
 	}
 }
 

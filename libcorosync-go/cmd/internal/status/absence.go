@@ -46,6 +46,20 @@ var absenceAdvice = map[string]string{
 // localExplanations are findings of a node that explain why it reaches nobody.
 var localExplanations = []string{"loopback-address", "address-missing", "interface-down", "config-mismatch", "quarantined"}
 
+// isolated reports whether the other nodes have quarantined the local one.
+func (c *Cluster) isolated() bool {
+	here := c.Node(c.Here)
+	return here != nil && !c.Quorate && c.members() == 1 && here.keys[findingsPrefix+"quarantined"] != ""
+}
+
+// quorumAdvice is what to do about a lack of quorum.
+func (c *Cluster) quorumAdvice() string {
+	if c.isolated() {
+		return "Resolve quarantined first. Do not lower the expected votes: the other nodes have quorum."
+	}
+	return "Restore the missing nodes. If they are permanently down, lower the expected votes with corosync-quorumtool -e."
+}
+
 // checkAbsences reports the missing nodes, grouped by cause.
 func (c *Cluster) checkAbsences(add adder) {
 	var causes []string
@@ -55,7 +69,7 @@ func (c *Cluster) checkAbsences(add adder) {
 			continue
 		}
 		cause := n.LeftCause
-		if absenceAdvice[cause] == "" {
+		if absenceAdvice[cause] == "" || c.isolated() {
 			cause = ""
 		}
 		if nodes[cause] == nil {

@@ -85,7 +85,7 @@ func (c *Cluster) checkMembership(add adder) {
 	}
 	if !c.Quorate {
 		add("no-quorum", nil, fmt.Sprintf("this partition has no quorum: %d of %d votes, %d needed", c.Votes, c.Expected, c.Needed),
-			"Resources that require quorum cannot run in this partition.", "Restore the missing nodes. If they are permanently down, lower the expected votes with corosync-quorumtool -e.")
+			"Resources that require quorum cannot run in this partition.", c.quorumAdvice())
 	}
 	for _, n := range c.Nodes {
 		if n.Answers && n.Member && n.Quorate != c.Quorate {

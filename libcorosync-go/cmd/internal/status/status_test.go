@@ -272,3 +272,18 @@ func TestWeb(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Lowering the expected votes on a quarantined node would make two partitions quorate.
+func TestAdviceInQuarantine(t *testing.T) {
+	v := healthy()[:1]
+	v[0].Members, v[0].Quorate = []uint32{1}, false
+	v[0].Keys[findingsPrefix+"quarantined"] = "what|why|do"
+	v[0].Keys["stats.incidents.node2.cause"] = "packet-loss"
+	advice := map[string]string{}
+	for _, f := range assemble(v, 1, noon).check() {
+		advice[f.ID] += f.Do
+	}
+	if advice["node-missing"] != "Resolve quarantined first." || !strings.Contains(advice["no-quorum"], "Do not lower") {
+		t.Error(advice)
+	}
+}
