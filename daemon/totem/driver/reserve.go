@@ -10,8 +10,8 @@ import (
 // dlm_controld that truncate the sequence number to 32 bits stop fencing beyond that.
 const reserveBlock = 1 << 10
 
-// reservation returns a multiple of reserveBlock that is at least one block ahead of seq.
-func reservation(seq uint64) uint64 { return (seq/reserveBlock + 2) * reserveBlock }
+// reservation returns a multiple of reserveBlock that is at least one block ahead of seq, or seq if that would overflow.
+func reservation(seq uint64) uint64 { return max((seq/reserveBlock+2)*reserveBlock, seq) }
 
 // ReservingStore is a [Store] that waits for its disk only in Load and Release.
 //
