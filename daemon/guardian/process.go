@@ -25,7 +25,7 @@ const (
 func IsGuardian(args []string) bool { return len(args) > 0 && args[0] == Name }
 
 // Run is the guardian: it waits for the death of the daemon, sends what is to be sent, and returns the exit code.
-func Run(_ []string) int {
+func Run(args []string) int {
 	// Who ends a session or stops a service means the daemon. The guardian follows by itself.
 	signal.Ignore(unix.SIGTERM, unix.SIGINT, unix.SIGHUP, unix.SIGQUIT, unix.SIGPIPE, unix.SIGUSR1, unix.SIGUSR2, unix.SIGALRM,
 		unix.SIGTSTP, unix.SIGTTIN, unix.SIGTTOU)
@@ -45,7 +45,11 @@ func Run(_ []string) int {
 		}
 		break
 	}
-	if locked(os.Getenv(lockEnv)) {
+	lock := os.Getenv(lockEnv)
+	if len(args) > 1 {
+		lock = args[1]
+	}
+	if locked(lock) {
 		return exitDone
 	}
 	_ = m.speak() // nobody is left to be told
