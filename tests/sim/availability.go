@@ -55,6 +55,9 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 	}
 	for _, h := range c.hosts {
 		h.card.SetBottlenecks(simnet.Bottleneck{}, simnet.Bottleneck{})
+		if h.up() {
+			h.proc.endStall()
+		}
 	}
 	c.Heal()
 	c.run(2 * time.Second) // the longest queues drain

@@ -55,11 +55,7 @@ func (c *Cluster) afflict(h *host, f faults.Fault) {
 	case faults.SlowCPU:
 		c.repeat(f.Period, func() { c.pauseFor(h, f.Down) })
 	case faults.HungDisk:
-		if h.cRules {
-			h.diskTime = time.Minute // it blocks the daemon, and cannot be cut short
-		} else {
-			h.diskTime = time.Hour
-		}
+		h.diskTime = time.Hour
 	case faults.Clone:
 		c.startClone(h, f.SameAddress)
 	case faults.Narrow:

@@ -384,18 +384,20 @@ func (p *proc) stall(d time.Duration) {
 	}
 	p.stalled = true
 	p.stand()
-	p.c.world.Do(d, func() {
-		if !p.alive {
-			return
-		}
-		p.stalled = false
-		batch := p.outbox
-		p.outbox = nil
-		if len(batch) > 0 {
-			p.end.Send(batch)
-		}
-		p.goOn()
-	})
+	p.c.world.Do(d, p.endStall)
+}
+
+func (p *proc) endStall() {
+	if !p.alive || !p.stalled {
+		return
+	}
+	p.stalled = false
+	batch := p.outbox
+	p.outbox = nil
+	if len(batch) > 0 {
+		p.end.Send(batch)
+	}
+	p.goOn()
 }
 
 // stand stops the process where it is, and goOn lets it run again.

@@ -138,9 +138,11 @@ func TestRestartInAPartialNetwork(t *testing.T) {
 // Guards the others from a node that has just started and that they hear, while it hears none of them, or only one. It does not know whom it
 // misses, and cannot say so (simulation, seed 7100485 of partial networks).
 func TestDeafNewcomer(t *testing.T) {
-	for hears := range 3 {
-		t.Run(fmt.Sprintf("hears %d", hears), func(t *testing.T) {
-			scenario(t, quiet(5), func(c *Cluster) {
+	for i := range 6 {
+		p, hears := quiet(5), i%3
+		p.NoQuarantine = i >= 3
+		t.Run(fmt.Sprintf("hears %d, quarantine %t", hears, !p.NoQuarantine), func(t *testing.T) {
+			scenario(t, p, func(c *Cluster) {
 				back := c.killNow(c.hosts[4], &Fault{})
 				c.run(5 * time.Second)
 				c.silence(nil, &Fault{Groups: [][]int{{1, 5}, {2, 5}, {3, 5}, {4, 5}}[hears:]})

@@ -47,18 +47,18 @@ static void whole(cpg_handle_t h, size_t len)
 
 /*
  * The daemon is stopped, so the queue gets full. Over coroipc it answers each message, so it is not stopped: there the queue
- * gets full as nobody reads what comes, and the daemon lets a message pass now and then.
+ * gets full as nobody reads what comes. That takes hundreds of megabytes, hence the larger messages.
  */
 static void full(void)
 {
 	cpg_callbacks_t c = {.cpg_deliver_fn = check};
 	struct cpg_name g = group("api.full");
-	char text[4000];
-	struct iovec v = {.iov_base = text, .iov_len = sizeof text};
+	static char text[200000];
+	struct iovec v = {.iov_base = text, .iov_len = 4000};
 	cpg_handle_t h;
 	const char *ipc = getenv("COROSYNC_IPC");
 	int answered = ipc != NULL && strcmp(ipc, "coroipc") == 0;
-	int fd, n = 0, rc, last = CS_OK;
+	int fd, n = 0, rc;
 
 	memset(text, 'f', sizeof text);
 	MUST(cpg_initialize(&h, &c));
@@ -70,13 +70,13 @@ static void full(void)
 		MUST(cpg_finalize(h));
 		return;
 	}
-	if (!answered)
+	if (answered)
+		v.iov_len = sizeof text;
+	else
 		kill(daemon_of(fd), SIGSTOP);
-	while (((rc = cpg_mcast_joined(h, CPG_TYPE_AGREED, &v, 1)) == CS_OK || (answered && last == CS_OK)) && n < 100000) {
+	while (((rc = cpg_mcast_joined(h, CPG_TYPE_AGREED, &v, 1)) == CS_OK || (answered && rc == CS_ERR_TRY_AGAIN && n <= 100)) && n < 100000)
 		if (rc == CS_OK)
 			n++;
-		last = rc;
-	}
 	printf("full: %s, it held more than 100: %d\n", name_of(rc), n > 100);
 	while ((rc = cpg_mcast_joined(h, CPG_TYPE_AGREED, &v, 1)) == CS_OK && answered)
 		n++;
