@@ -153,6 +153,9 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		l.stats.RxPingBytes += size
 		// The challenge precedes the pong, so a restarted host has responded before it can send data.
 		accepted := h.accepts(n, p, from)
+		if !accepted && n.runs.Duplicate(h.in.now).IsValid() {
+			return nil // it must not rely on a link that drops its data
+		}
 		pong := h.control(n, packet.PingLen)
 		packet.PutPong(pong, p, uint16(h.set.Node))
 		packet.MarkPong(pong, h.env.Incarnation)

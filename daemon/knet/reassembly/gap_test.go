@@ -33,3 +33,13 @@ func TestGapBetweenFragments(t *testing.T) {
 		}
 	}
 }
+
+func TestPeerReplacedWithoutIncarnation(t *testing.T) {
+	p := New(new(Pool))
+	for i, want := range []bool{true, false, false, false, true, false} {
+		_, err := p.Data(moment.Add(time.Duration(i)*time.Second), &packet.DataHeader{Seq: 6, Fragments: 1}, []byte("x"))
+		if (err == nil) != want {
+			t.Errorf("after %d s: %v", i, err)
+		}
+	}
+}

@@ -71,6 +71,7 @@ type Peer struct {
 
 	incarnation   uint16        `handover:"incarnation,optional"`
 	cautiousUntil clock.Instant `handover:"-"` // the end of restartPeriod
+	freshAt       clock.Instant `handover:"-"` // the last Data that was no duplicate
 }
 
 // partial is a message of which fragments are missing.
@@ -94,7 +95,9 @@ func New(pool *Pool) *Peer { return &Peer{pool: pool} }
 // A message of one fragment is payload itself. Any other one is in a buffer that the caller has to give back
 // ([Pool.Put]).
 func (p *Peer) Data(now clock.Instant, h *packet.DataHeader, payload []byte) (message []byte, err error) {
-	if h.Incarnation != p.incarnation {
+	// Nothing but old numbers for so long means that another daemon has taken the place of the peer.
+	replaced := h.Incarnation == 0 && p.freshAt != 0 && now.Sub(p.freshAt) > restartPeriod && p.last-h.Seq < windowSize && p.seen.get(h.Seq)
+	if h.Incarnation != p.incarnation || replaced {
 		p.incarnation = h.Incarnation
 		p.Clear(0)
 	}
@@ -106,6 +109,7 @@ func (p *Peer) Data(now clock.Instant, h *packet.DataHeader, payload []byte) (me
 	if p.seen.get(h.Seq) {
 		return nil, ErrDuplicate
 	}
+	p.freshAt = now
 	if h.Fragments == 1 {
 		p.seen.set(h.Seq)
 		return payload, nil
