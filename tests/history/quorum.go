@@ -53,6 +53,8 @@ type QuorumRules struct {
 	// Removed says that one of them may be missing in the configuration. When it comes back into that, others may lose their quorum.
 	// TwoNode holds while it is missing, also for a node that reads so while it is alone.
 	Removed bool
+	// Replaced says that a clone, which has no trace, may take the place of a member.
+	Replaced bool
 	// Expected is quorum.expected_votes where that differs from Nodes (with AllowDownscale).
 	Expected        int
 	WaitForAll      bool

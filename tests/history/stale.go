@@ -38,7 +38,7 @@ func (c *quorumChecker) early(v *voter, i int) bool {
 		}
 	}
 	isolated := c.rules.Silence > 0 && v.t.Steps[i].NoToken >= c.rules.Silence
-	if !c.rules.splits() && !c.rules.Removed && !isolated && !c.parted(v, i) && !c.absent(v, i) {
+	if !c.rules.splits() && !c.rules.Removed && !c.rules.Replaced && !isolated && !c.parted(v, i) && !c.absent(v, i) {
 		c.fail(Steady, []string{v.t.at(v.told), v.t.at(i)}, "quorum is lost, but all are there")
 	}
 	return true

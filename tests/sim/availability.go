@@ -76,6 +76,7 @@ func (c *Cluster) drain() {
 // tooSlow applies the limits for stalls, once for each faulty node, because they may be found one after the other.
 // A node that is merely distant stays a member, as it does with upstream. So a
 // membership change takes longer by its rotations, and beyond a tenth of the token timeout each retransmission is a gap.
+// A C node keeps quorum for upstream's timeouts from its last token, which may reach it late in a stall. Safety comes first.
 func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 	const rotationsPerChange = 30
 	var rotation time.Duration
@@ -85,7 +86,8 @@ func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 		}
 	}
 	change, faulty := rotationsPerChange*rotation, time.Duration(s.Nodes-len(s.Healthy()))
-	return g.Longest > faulty*(s.StallLimit()+change) ||
+	yielding := time.Duration(len(s.CNodes)) * s.TokenTimeout() * 11 / 5
+	return g.Longest > faulty*(s.StallLimit()+change)+yielding ||
 		rotation <= s.TokenTimeout()/10 && g.Stalled >= faulty*max(s.Duration, availabilityPeriod)/10+2*change
 }
 

@@ -17,6 +17,27 @@ func TestLastingFaults(t *testing.T) {
 	runSeeds(t, 1, seeds, lastingMode)
 }
 
+func TestRareLastingFaults(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"clone of a C node has used its knet numbers": 491,
+		"tokens pass a node that answers no probe":    1105,
+		"members accept different incarnations":       1507,
+		"stalls begin late in each pause":             1987,
+		"outage begins during a stall":                2246,
+		"slight loss causes a long stall":             2384,
+		"only old messages make progress":             2465,
+		"two quarantined nodes share a ring":          5011,
+		"clone fills in the commit token":             8562,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
+				t.Error(v)
+			}
+		})
+	}
+}
+
 // fiveMinutes is a cluster with the default timeouts.
 func fiveMinutes(seed uint64, nodes, size int, f faults.Fault) faults.Scenario {
 	return faults.Scenario{

@@ -35,10 +35,11 @@ func (c *Cluster) clone(h *host, sameAddress bool) *host {
 // original. In the others, each machine takes over a peer's ARP entry whenever it refreshes its own entry for that peer.
 func (c *Cluster) startClone(h *host, sameAddress bool) {
 	twin := c.clone(h, sameAddress)
+	c.Plan.Impostor = c.Plan.Impostor || sameAddress && h.cRules
 	if sameAddress && c.rnd.IntN(2) == 0 {
 		c.faults["clone competes for ARP entries"]++
 		// Both machines act as the node in turn, each with its own disk, so its ring IDs are no longer unique.
-		c.Plan.OldDisk = true
+		c.Plan.OldDisk, c.Plan.Impostor = true, true
 		refresh := func(owner *host) {
 			c.repeat(between(c.rnd, 20*time.Second, 50*time.Second), func() {
 				c.log(h, "fault", "ARP refresh; by the clone: %t", owner == twin)

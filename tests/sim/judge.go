@@ -50,6 +50,7 @@ func (p *Plan) rules() history.QuorumRules {
 		FastestClock:    slices.Max(p.Rates),
 		// 3.1 switches the tie breaker off for an odd number of votes.
 		AutoTieBreaker: p.AutoTieBreaker && p.Nodes%2 == 0,
+		Replaced:       p.Impostor,
 		Stale:          p.staleBound(),
 		Silence:        time.Duration(p.SilenceMs) * time.Millisecond,
 	}

@@ -35,7 +35,7 @@ var guaranteeMutants = []codeMutant{
 		{"	if on && !p.cfg.CRules {\n", "	if on && !p.cfg.CRules && !MUTANT {\n"}}},
 	{name: "message cut by the end of a synchronisation is not sent again", file: filePGSend, seeds: 60, plan: "cuts", edits: []edit{
 		{"	p.transitional.rewind()\n", "	if !MUTANT {\n		p.transitional.rewind()\n	}\n"}}},
-	{name: "message cut by a ring inside a synchronisation is not sent again", file: filePGSend, seeds: 20, plan: "gaps", edits: []edit{
+	{name: "message cut by a ring inside a synchronisation is not sent again", file: filePGSend, seeds: 150, plan: "gaps", edits: []edit{
 		{"	if on == p.sendTrans && (!on || p.cfg.CRules) {\n", "	if on == p.sendTrans && (MUTANT || !on || p.cfg.CRules) {\n"}}},
 	{name: "fragments of both queues have the same numbers", file: "totem/pg/pg.go", in: "totem/pg", by: "TestLateFrameContinuesNothing", edits: []edit{
 		{"	if !cfg.CRules {\n", "	if !cfg.CRules && !MUTANT {\n"}}},

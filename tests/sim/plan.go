@@ -84,6 +84,8 @@ type Plan struct {
 	// LastManStandingMs is the window of last_man_standing. Expected is expected_votes, with allow_downscale.
 	LastManStandingMs, Expected int
 	CancelHold                  bool
+	// Impostor is set by a clone that the other nodes may take for its original.
+	Impostor bool
 	// OldDisk lets nodes come back without their ring id, or with an old one.
 	OldDisk                 bool
 	WindowSize, MaxMessages int

@@ -112,7 +112,9 @@ func (c *Cluster) noneLost(t *testing.T, h *host, since int64, nodes int) {
 // Guards a host that pauses while another one comes, so that all are asked to answer at once. The representative has just kept the
 // token for as long as it may.
 func TestShortPauseWhileANodeComes(t *testing.T) {
-	scenario(t, patient(4, 3000), func(c *Cluster) {
+	p := patient(4, 3000)
+	p.NoQuarantine = true // each node pauses for a quarter of the time
+	scenario(t, p, func(c *Cluster) {
 		for i := range 30 {
 			c.hosts[3].proc.kill("kill")
 			if !c.runUntil(c.bound(), func() bool { return len(c.hosts[1].proc.spy.nodes) == 3 }) {

@@ -48,7 +48,7 @@ func (m *Machine) receiveCommitToken(frame []byte) {
 		m.enterCommit()
 	case Commit:
 		// One that is not complete is a duplicate of the first rotation.
-		if c.Ring == m.ring && c.MembIndex == n && slices.Equal(c.Addrs, m.newMemb) {
+		if c.Ring == m.ring && c.MembIndex == n && slices.Equal(c.Addrs, m.newMemb) && m.hasOwnEntry(c) {
 			m.copyCommit(c)
 			m.enterRecovery()
 		}
@@ -60,6 +60,12 @@ func (m *Machine) receiveCommitToken(frame []byte) {
 			m.sendFirstToken()
 		}
 	}
+}
+
+// hasOwnEntry is false if a clone of this node has filled in a commit token for the same ring.
+func (m *Machine) hasOwnEntry(c *wire.CommitToken) bool {
+	i := slices.Index(c.Addrs, m.id)
+	return c.Members[i].Ring == m.oldRing
 }
 
 // copyCommit makes a received commit token the one that this node works with.

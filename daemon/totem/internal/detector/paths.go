@@ -18,7 +18,8 @@ const (
 	Rounds = 32
 
 	// A path is poor if it misses twice as many probes as the worst path to the best quorum, and poorMargin more. Loss that
-	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion.
+	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion,
+	// and during a long stall without another explanation.
 	poorMargin, suspectMargin = 8, 4
 
 	// queueing is the delay, beyond the shortest round trip of a path, that shows a full queue.
@@ -30,7 +31,7 @@ type path struct {
 	id totem.NodeID
 	// Bit i stands for the probe of i rounds ago. missed has those whose reply is overdue.
 	sent, answered, missed uint64
-	// alive has the rounds in which any reply arrived, however late.
+	// alive has the rounds in which the token or any reply arrived, however late.
 	alive uint64
 	// queued has the probes that took much longer than the shortest.
 	queued   uint64
@@ -109,7 +110,7 @@ func (t *paths) countQueued(patience int) {
 }
 
 // compare finds the poor paths. quorate reports whether some other nodes have quorum together with this one.
-func (t *paths) compare(patience int, quorate func(others []totem.NodeID) bool) {
+func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID) bool) {
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
 	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
@@ -121,7 +122,7 @@ func (t *paths) compare(patience int, quorate func(others []totem.NodeID) bool) 
 		t.baseline = window
 	}
 	for _, p := range t.all {
-		if p.worseThan(t.baseline, poorMargin) {
+		if p.worseThan(t.baseline, margin) {
 			t.poor = append(t.poor, p.id)
 		}
 	}

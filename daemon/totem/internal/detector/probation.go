@@ -116,11 +116,13 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 // countAttempts follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
 func (d *Detector) countAttempts(now clock.Instant, members, failed []totem.NodeID) {
 	const tolerated = 2
+	// A merge cannot succeed with a ring that has a quarantined node. Two such nodes would relapse in turn, for ever.
+	doomed := slices.ContainsFunc(failed, func(id totem.NodeID) bool { return d.Quarantined(now, id) })
 	for i := range d.quarantine.records {
 		switch r := &d.quarantine.records[i]; {
 		case slices.Contains(members, r.id):
 			r.attempts = 0
-		case slices.Contains(failed, r.id) && d.terms.of(r.id) == nil:
+		case !doomed && slices.Contains(failed, r.id) && d.terms.of(r.id) == nil:
 			if r.attempts++; r.attempts > tolerated {
 				d.impose(now, r, members)
 			}

@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"time"
@@ -31,6 +32,8 @@ type progress struct {
 	// since is the last progress. While idle, nothing waits for delivery.
 	since clock.Instant
 	idle  bool
+	// catchingUp is set from the first progress after a stall to the second.
+	catchingUp bool
 
 	probeUntil clock.Instant
 	roundAt    clock.Instant // of the last round; 0 while there are none
@@ -64,10 +67,14 @@ func (c *Config) patience() int {
 
 // Progress reports that all members have received further messages, or all that there are.
 func (d *Detector) Progress(now clock.Instant, idle bool) {
-	if d.progress.roundAt != 0 {
+	p := &d.progress
+	if p.roundAt != 0 {
 		d.countStall(now)
 	}
-	d.progress.since, d.progress.idle = now, idle
+	// The first progress covers what was waiting before a stall, but not what clients have sent during it.
+	if p.catchingUp = !p.catchingUp && !idle && p.stallTo == now; !p.catchingUp {
+		p.since, p.idle = now, idle
+	}
 }
 
 // Waiting reports that the ring is no longer idle. Until then, a held or lost token has delayed nobody.
@@ -136,19 +143,24 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		*p = progress{since: p.since, idle: p.idle}
 		return Advice{}
 	}
+	for _, path := range p.paths.all {
+		if tokenAt > p.roundAt && d.terms.of(path.id) != nil {
+			path.alive |= 1
+		}
+	}
 	if p.roundAt = now; now.Sub(max(tokenAt, p.since)) >= probeAfter {
 		p.tokenMissedAt = now
 	}
 	targets := d.targets(candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
-	p.paths.compare(d.cfg.patience(), d.quorateWith)
+	p.paths.compare(d.cfg.patience(), poorMargin, d.quorateWith)
 	if slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return slices.Contains(candidates, id) && !d.Responds(id) }) {
 		p.explainedAt = now
 	}
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
 	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
 		p.paths.countQueued(d.cfg.patience())
-		p.paths.compare(d.cfg.patience(), d.quorateWith)
+		p.paths.compare(d.cfg.patience(), suspectMargin, d.quorateWith)
 	}
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -211,7 +223,8 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
 	p := &d.progress
 	rounds := int(now.Sub(p.stallFrom)/d.cfg.interval()) + 1
-	during := latest(rounds) &^ latest(int(now.Sub(p.stallTo)/d.cfg.interval()))
+	// The probes that became overdue in the stall were sent before it.
+	during := latest(rounds+d.cfg.patience()) &^ latest(int(now.Sub(p.stallTo)/d.cfg.interval()))
 	misses := func(id totem.NodeID) int {
 		if path := p.paths.find(id); path != nil && slices.Contains(candidates, id) {
 			return bits.OnesCount64(path.missed & during)
@@ -239,7 +252,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		if repeated || long && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
 			d.impose(now, r, candidates)
 		}
-		if lasts && stall >= d.cfg.detection()+grace && now.Sub(r.blamedAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+		failingAt := min(r.blamedAt, cmp.Or(p.paths.find(id).reportedAt, now))
+		if lasts && stall >= d.cfg.detection()+grace && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
 			failed = append(failed, id)
 		}
 	}
@@ -258,6 +272,9 @@ func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool 
 // abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
 func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
 	since := d.progress.since
+	if to := d.progress.stallTo; to != 0 && since.Sub(to) < probeAfter {
+		since = d.progress.stallFrom // the others may not have seen the end of that stall
+	}
 	for _, p := range d.progress.paths.all {
 		if p.report.Stall > 0 && slices.Contains(p.report.Poor, d.cfg.Self) {
 			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier

@@ -98,12 +98,12 @@ func (d *Detector) Isolated() bool { return len(d.quarantine.excludedBy) > 0 }
 func (d *Detector) ExcludedBy() []totem.NodeID { return d.quarantine.excludedBy }
 
 // followExclusion takes whether a probe excludes this node. The members need a round or two to learn of each other's
-// quarantines. A node that has company follows only its own ring.
+// quarantines. A node in a majority follows only its own ring.
 func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member, excluded bool) {
 	const rounds = 3
 	switch q := &d.quarantine; {
 	case now.Sub(q.started) < d.cfg.Token: // the probe may be meant for an earlier process
-	case excluded && (member || len(d.terms.members) == 0):
+	case excluded && (member || d.inMinority()):
 		if !d.Isolated() {
 			d.cfg.Logf("This node is quarantined by node %d, because it has stalled the cluster. It rejoins once it responds reliably.", from)
 		}
@@ -111,6 +111,14 @@ func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member,
 	case now.Sub(q.excludedAt) > rounds*d.cfg.interval():
 		d.endIsolation()
 	}
+}
+
+func (d *Detector) inMinority() bool {
+	var others []totem.NodeID
+	for _, m := range d.terms.members {
+		others = append(others, m.id)
+	}
+	return len(others) == 0 || !d.quorateWith(others)
 }
 
 func (d *Detector) endIsolation() {
