@@ -33,9 +33,9 @@ type path struct {
 	sent, answered, missed uint64
 	// alive has the rounds in which the token or any reply arrived, however late.
 	alive uint64
-	// queued has the probes that took much longer than the shortest.
-	queued   uint64
-	shortest time.Duration
+	// queued has the probes that took much longer than the shortest, and stalled those that took chargeAfter longer.
+	queued, stalled uint64
+	shortest        time.Duration
 
 	report     wire.Health
 	reportedAt clock.Instant
@@ -78,7 +78,8 @@ func (t *paths) begin(now clock.Instant, nodes []totem.NodeID, patience int) {
 			p = &path{id: id}
 		}
 		p.sent, p.answered, p.alive, p.queued = p.sent<<1|1, p.answered<<1, p.alive<<1, p.queued<<1
-		p.missed = p.sent &^ p.answered &^ latest(patience)
+		p.stalled <<= 1
+		p.missed = (p.sent&^p.answered | p.stalled) &^ latest(patience)
 		all[i] = p
 	}
 	t.all, t.round = all, (t.round+1)%Rounds
@@ -99,6 +100,9 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 	p.answered, p.shortest = p.answered|probe, min(cmp.Or(p.shortest, took), took)
 	if took > p.shortest+queueing {
 		p.queued |= probe
+	}
+	if took > p.shortest+chargeAfter {
+		p.stalled |= probe
 	}
 }
 

@@ -159,6 +159,9 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
 	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
+		p.paths.compare(d.cfg.patience(), suspectMargin, d.quorateWith)
+	}
+	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
 		p.paths.countQueued(d.cfg.patience())
 		p.paths.compare(d.cfg.patience(), suspectMargin, d.quorateWith)
 	}
@@ -213,7 +216,10 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 			witnesses = append(witnesses, p.id)
 		}
 	}
-	if id > d.cfg.Self || !slices.Contains(t.find(id).report.Poor, d.cfg.Self) {
+	// Delay alone needs witnesses, because pacing also delays the probes of healthy nodes.
+	accused := t.find(id)
+	lossy := bits.OnesCount64(accused.missed&^accused.answered) >= poorMargin
+	if lossy && (id > d.cfg.Self || !slices.Contains(accused.report.Poor, d.cfg.Self)) {
 		witnesses = append(witnesses, abstaining...)
 	}
 	return d.quorateWith(witnesses)
