@@ -31,6 +31,7 @@ func TestRareLastingFaults(t *testing.T) {
 		"pauses are shorter than the probe timeout":   11144,
 		"clone takes ARP entries one by one":          11959,
 		"pacing delays the probes of a healthy node":  14798,
+		"C node installs a ring too early":            17514,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

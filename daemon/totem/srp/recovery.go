@@ -133,7 +133,9 @@ func (m *Machine) recoveryStuck(t *wire.Token) bool {
 		return false
 	}
 	m.recoveryVisits++
-	return t.RetransFlg != 0 && m.seqUnchanged > recoveryStuckRotations || m.recoveryVisits > queueSize+m.cfg.FailRecvConst
+	// After an abandoned recovery, a C node can install the next ring too early. It then sends new messages, and accepts no old ones.
+	premature := m.retransFlgCount > recoveryStuckRotations && t.ARU.LT(m.installSeq) && m.installSeq.LT(t.Seq)
+	return premature || t.RetransFlg != 0 && m.seqUnchanged > recoveryStuckRotations || m.recoveryVisits > queueSize+m.cfg.FailRecvConst
 }
 
 // recoveryVisit installs the ring when the recovery is over.
