@@ -63,6 +63,7 @@ func available(t *testing.T, s faults.Scenario) (*Result, availability) {
 func TestLossyNode(t *testing.T) {
 	t.Parallel()
 	available(t, fiveMinutes(1, 3, 3000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 50}))
+	available(t, fiveMinutes(87, 3, 100_000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 20, Direction: faults.Outbound}))
 }
 
 func TestFlappingNode(t *testing.T) {

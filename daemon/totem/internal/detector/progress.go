@@ -16,7 +16,6 @@ import (
 
 const (
 	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is charged.
-	// While the token circulates, retransmissions may take until late.
 	probeAfter  = 300 * time.Millisecond
 	chargeAfter = 500 * time.Millisecond
 	// surcharge is added for each stall, so that many short ones weigh more than their sum.
@@ -40,8 +39,6 @@ type progress struct {
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
-	// tokenMissedAt is the last round at which the token was overdue.
-	tokenMissedAt clock.Instant
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -93,7 +90,7 @@ func (d *Detector) stallsAt() clock.Instant {
 
 func (d *Detector) countStall(now clock.Instant) {
 	p := &d.progress
-	if stall := now.Sub(p.since); p.idle || stall < chargeAfter || stall < late && p.tokenMissedAt <= p.since {
+	if p.idle || now.Sub(p.since) < chargeAfter {
 		return
 	}
 	if p.stallFrom != p.since {
@@ -148,9 +145,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			path.alive |= 1
 		}
 	}
-	if p.roundAt = now; now.Sub(max(tokenAt, p.since)) >= probeAfter {
-		p.tokenMissedAt = now
-	}
+	p.roundAt = now
 	targets := d.targets(candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.compare(d.cfg.patience(), poorMargin, d.quorateWith)
