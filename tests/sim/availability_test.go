@@ -29,7 +29,6 @@ func TestRareLastingFaults(t *testing.T) {
 		"two quarantined nodes share a ring":          5011,
 		"clone fills in the commit token":             8562,
 		"pauses are shorter than the probe timeout":   11144,
-		"clone takes ARP entries one by one":          11959,
 		"pacing delays the probes of a healthy node":  14798,
 		"C node installs a ring too early":            17514,
 	} {

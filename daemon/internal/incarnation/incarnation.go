@@ -93,9 +93,7 @@ func (p *Peer) Responded(now, sent clock.Instant, id ID) {
 	// runs, because each change stalls the ring.
 	senior := r.first < current.first
 	restarted := current.proved < r.first && current.proved < sent
-	// A clone takes over the peers' ARP entries one by one. They must all follow it, or none.
-	displaced := sent.Sub(r.first) < overlap && sent.Sub(r.leading) >= refutedInterval
-	if senior || restarted || displaced || sent.Sub(r.leading) >= takeover && now.Sub(current.last) >= abandoned {
+	if senior || restarted || sent.Sub(r.leading) >= takeover && now.Sub(current.last) >= abandoned {
 		p.promote(r)
 	}
 }
