@@ -248,6 +248,7 @@ func (p *proc) kill(how string) {
 	}
 	p.alive = false
 	p.h.diedAt = p.c.world.Now()
+	p.loseReservation()
 	p.loop.Kill()
 	p.net.Close()
 	if p.h.proc == p {

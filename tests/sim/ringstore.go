@@ -49,3 +49,11 @@ func (d backgroundDisk) Store(seq uint64) error {
 func (p *proc) awaitsDisk() bool {
 	return p.reserving != nil && (p.reserving.Writing() || p.h.c.faults["disk full"] > 0)
 }
+
+// loseReservation follows a crash. If the ring had outrun the reservation, the host has an old disk.
+func (p *proc) loseReservation() {
+	if p.reserving != nil && p.reserving.Writing() && p.spy != nil && p.spy.ring.Seq > p.h.stored {
+		p.c.Plan.OldDisk = true
+		p.c.faults["crash ahead of the ring reservation"]++
+	}
+}

@@ -210,3 +210,6 @@ func TestRoundTripRises(t *testing.T) {
 		t.Errorf("%d messages, and %d on a new ring", risen, fresh)
 	}
 }
+
+// The node restarts during a stall, before anything is charged to it.
+func TestRestartedNodeOwesNoProbes(t *testing.T) { runSeeds(t, 653, 1, administeredMode) }

@@ -324,6 +324,8 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	}
 	if path := p.paths.find(from); path != nil {
 		path.report, path.reportedAt = *h, now
+		running := latest(int(min(h.Uptime/d.cfg.interval(), window))) // a daemon does not answer for its predecessor
+		path.sent, path.missed = path.sent&running, path.missed&running
 		if !member {
 			path.report.Quarantined = nil
 		}
