@@ -64,9 +64,9 @@ func confTimerProbes() []confProbe {
 		}},
 		{key: "totem.quarantine", on: confFixture{nodes: 3}, value: "off", timed: true, long: true, see: func(l *confLab) string {
 			before := len(l.node.ReadLog())
-			for range 6 {
+			for range 4 {
 				l.Node(2).Pause()
-				time.Sleep(2500 * time.Millisecond)
+				time.Sleep(6 * time.Second) // an idle ring stalls only once the token is lost
 				l.Node(2).Resume()
 				time.Sleep(time.Second)
 			}
