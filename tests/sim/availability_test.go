@@ -118,3 +118,11 @@ func TestFlappingPeerOfTwo(t *testing.T) {
 		t.Error(a.Gaps)
 	}
 }
+
+// Probes are far less frequent in a large ring.
+func TestLossyNodeOfMany(t *testing.T) {
+	t.Parallel()
+	s := fiveMinutes(1, 24, 3000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 70})
+	s.Duration, s.Traffic.Interval = time.Minute, time.Second
+	available(t, s)
+}

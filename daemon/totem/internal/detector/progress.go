@@ -51,10 +51,15 @@ type progress struct {
 func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
 
 // interval is that of the probes. The window fits into the detection time, unless a node would have to send more than 200
-// probes per second. Beyond ten nodes and with the default timeouts, it sends 100.
+// probes per second. Beyond ten nodes it grows with the number of paths, as far as the detection time allows.
 func (c *Config) interval() time.Duration {
 	least := time.Duration(max(len(c.Nodes), 5)) * 5 * time.Millisecond
-	return min(max(c.detection()/80, least), max(2*least, 100*time.Millisecond))
+	return min(max(c.detection()/80, least), time.Duration(max(len(c.Nodes)*len(c.Nodes), 100))*time.Millisecond)
+}
+
+// deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.
+func (c *Config) deadline() time.Duration {
+	return c.detection() + max(grace, grace/2+c.interval()*5/4)
 }
 
 // patience is the number of rounds after which a reply is too late for a usable ring.
@@ -254,7 +259,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			d.impose(now, r, candidates)
 		}
 		failingAt := min(r.blamedAt, cmp.Or(p.paths.find(id).reportedAt, now))
-		if lasts && stall >= d.cfg.detection()+grace && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+		if lasts && stall >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
 			failed = append(failed, id)
 		}
 	}
