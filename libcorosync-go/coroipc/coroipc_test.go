@@ -43,7 +43,7 @@ func newServer(t *testing.T) *server {
 		t.Fatal(err)
 	}
 	go func() {
-		for f := range s.do {
+		for f := <-s.do; f != nil; f = <-s.do {
 			f()
 		}
 	}()
@@ -54,7 +54,7 @@ func newServer(t *testing.T) *server {
 			}
 			s.l.Close()
 		})
-		close(s.do)
+		s.do <- nil // not closed, because a waiter may still send
 	})
 	return s
 }
