@@ -6,4 +6,5 @@ issues:
   max-issues-per-linter: 0
   max-same-issues: 0
 run:
+  build-tags: [cluster, system, long, timing, vm]
   allow-serial-runners: true

@@ -1,3 +1,5 @@
+//go:build system
+
 package ipcserver
 
 import (
@@ -18,9 +20,6 @@ import (
 // kernel gives a process 65530, and a Go program ends when there are none left.
 func TestThousandsOfConnections(t *testing.T) {
 	needRoot(t)
-	if testing.Short() {
-		t.Skip("skip: -short: thousands of connections take ten seconds")
-	}
 	const many = 10000
 	var files unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &files); err != nil || files.Cur < 2*many {
@@ -110,14 +109,6 @@ func TestStoppedClientsTogether(t *testing.T) {
 	}
 }
 
-// queuedBytes is the sum of what waits for clients.
-func (s *Server) queuedBytes() (sum int) {
-	for _, c := range s.conns {
-		sum += c.out.bytes
-	}
-	return sum
-}
-
 // TestUnfinishedMessages: processes begin long messages and never finish them. What a client of 1.x keeps of them has a bound,
 // and messages that do end still arrive.
 func TestUnfinishedMessages(t *testing.T) {
@@ -147,14 +138,5 @@ func TestUnfinishedMessages(t *testing.T) {
 	d.clear()
 	if s.blocks.used != 0 {
 		t.Errorf("%d bytes left", s.blocks.used)
-	}
-}
-
-// read is read(2), again when a signal of the Go runtime has ended it.
-func read(fd int, b []byte) (n int, err error) {
-	for {
-		if n, err = unix.Read(fd, b); err != unix.EINTR {
-			return n, err
-		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 const maxMessage = 64 << 10
@@ -91,14 +92,10 @@ func (w *world) do(fn func()) {
 func (w *world) eventually(what string, ok func() bool) {
 	w.t.Helper()
 	// Ten thousand connections take their time to go on a busy machine.
-	for begin := time.Now(); time.Since(begin) < 3*testWait; {
-		var yes bool
-		if w.do(func() { yes = ok() }); yes {
-			return
-		}
-		time.Sleep(time.Millisecond)
-	}
-	w.t.Fatalf("never: %s", what)
+	await.Eventually(w.t, 3*testWait, await.True(what, func() (yes bool) {
+		w.do(func() { yes = ok() })
+		return yes
+	}))
 }
 
 func (w *world) Ready() bool                        { return w.ready }

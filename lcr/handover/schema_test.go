@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/corosync-go/corosync/tests/release"
 )
 
 var update = flag.Bool("update", false, "record compatible changes in schema.txt")
@@ -71,18 +69,5 @@ func TestSchema(t *testing.T) {
 	}
 	if err := os.WriteFile(schemaFile, []byte(schemaHeader+schema), 0o644); err != nil {
 		t.Fatal(err)
-	}
-}
-
-// An edit of schema.txt must not hide a break with the release.
-func TestSchemaOfRelease(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skip: compiles the release, which -short has no time for")
-	}
-	for _, commit := range release.LiveUpgradable() {
-		released, _ := extract(t, release.Source(t, commit), product...)
-		if changes := incompatible(released, pinnedSchema(t)); changes != nil {
-			t.Errorf("%s is incompatible with release %s:\n%s", schemaFile, commit, strings.Join(changes, ""))
-		}
 	}
 }

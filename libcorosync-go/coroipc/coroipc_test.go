@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // deadline bounds every wait of these tests.
@@ -170,16 +171,10 @@ func (s *server) connect(service, size int) *Client {
 
 func (s *server) eventually(what string, ok func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(deadline); ; time.Sleep(time.Millisecond) {
-		good := false
+	await.Eventually(s.t, deadline, await.True(what, func() (good bool) {
 		s.call(func() { good = ok() })
-		if good {
-			return
-		}
-		if time.Now().After(end) {
-			s.t.Fatalf("never: %s", what)
-		}
-	}
+		return good
+	}))
 }
 
 // request is a request with the header of the service.

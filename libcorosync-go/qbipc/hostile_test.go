@@ -13,17 +13,12 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cabi"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for range 2000 {
-		if ok() {
-			return
-		}
-		time.Sleep(time.Millisecond)
-	}
-	t.Fatal("never: ", what)
+	await.Eventually(t, 10*time.Second, await.True(what, ok))
 }
 
 // serves checks that a host still does.

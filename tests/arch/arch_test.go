@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 const module = "github.com/corosync-go/corosync"
@@ -103,7 +105,7 @@ var pure = []string{
 	"libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/incarnation",
-	"tests/history", "tests/internal/faults",
+	"tests/history", "tests/internal/faults", "daemon/lab/fault",
 }
 
 var impure = []string{"os", "net", "syscall", "sync", "sync/atomic", "context", "log", "os/exec", "io/ioutil", "crypto/rand", "golang.org/x/sys/unix"}
@@ -130,6 +132,7 @@ func (p pkg) rel() string { return strings.TrimPrefix(strings.TrimPrefix(p.Impor
 
 func packages(t *testing.T) []pkg {
 	t.Helper()
+	harness.Must(t, harness.DependOnSources())
 	cmd := exec.Command("go", "list", "-e", "-json=ImportPath,Dir,Imports,TestImports,XTestImports,GoFiles,CgoFiles", module+"/...")
 	cmd.Env = append(os.Environ(), "GOOS=linux")
 	var stderr bytes.Buffer
@@ -258,6 +261,7 @@ func TestPurePackages(t *testing.T) {
 
 // TestCoreIsSmall: programs that lock their memory pay for all that the core of the C libraries brings. crypto brings 32 MB.
 func TestCoreIsSmall(t *testing.T) {
+	harness.Must(t, harness.DependOnSources())
 	cmd := exec.Command("go", "list", "-deps", module+"/libcorosync-go/core")
 	cmd.Env = append(os.Environ(), "GOOS=linux", "CGO_ENABLED=1")
 	out, err := cmd.Output()

@@ -1,15 +1,16 @@
-//go:build linux
+//go:build timing
 
 package bench
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // cpgbench prints one line per message size, ten seconds apart.
@@ -18,16 +19,10 @@ var cpgbenchLine = regexp.MustCompile(`(\d+) bytes per write .* Seconds runtime 
 // TestCpgbench runs corosync's own benchmark on one node, once per daemon.
 func TestCpgbench(t *testing.T) {
 	s := readSettings(t)
-	if s.programs == "" {
-		t.Skip("skip: COROSYNC_TEST_PROGRAMS is not set (directory of corosync's own test programs)")
-	}
 	if !s.rows.MatchString("cpgbench") {
-		t.Skip("skip: COROSYNC_BENCH_ROWS leaves cpgbench out")
+		t.Skip("skip: -rows leaves cpgbench out")
 	}
-	prog := filepath.Join(s.programs, "cpgbench")
-	if _, err := os.Stat(prog); err != nil {
-		t.Skipf("skip: %v", err)
-	}
+	prog := filepath.Join(harness.Peer(t, "corosync-tests", "cpgbench"), "cpgbench")
 	p := newPair(t, s, 1, network{})
 	var outs [2]string
 	for i, c := range p {

@@ -10,16 +10,7 @@
 // The client is testdata/cpgload.c, compiled here against the installed libcpg.
 // It owns what is counted; this package owns clusters, repetition and the table.
 //
-//	COROSYNC_BENCH=1           run (otherwise the tests skip)
-//	COROSYNC_BENCH_SECONDS=2   length of one measurement; default 1 for messaging, 2 for services
-//	COROSYNC_BENCH_REPS=5      measurements per daemon and row
-//	COROSYNC_BENCH_ROWS=re     only rows whose name matches
-//	COROSYNC_BENCH_SCHED=no    system.sched_rr of both daemons; default yes
-//	COROSYNC_BENCH_CLIENT=rr   clients with real-time priority too, which takes
-//	                           out what else runs on a busy machine
-//	COROSYNC_BENCH_STRICT=1    fail where a row misses its target
-//	COROSYNC_BENCH_PAGE=file   write each complete table into the section named after its test
-//	COROSYNC_TEST_PROGRAMS=dir also run corosync's own cpgbench from there
+// The measurements need the build tag timing. main_test.go lists their flags.
 //
 // [TestLibraries] keeps the daemon and changes the client libraries instead: Debian's and ours in turn under one and the
 // same program, on a daemon of each kind. What they cost beside messages is testdata/libload.c. [TestProtocols] changes the
@@ -32,7 +23,7 @@
 //
 // [TestFailures] and [TestLiveUpgrade] measure interruptions of delivery, and [TestLargeRings] the time to form a ring.
 //
-// "make bench" sets COROSYNC_BENCH_PAGE to docs/performance.md, which describes the method.
+// "make bench" sets -page to docs/performance.md, which describes the method.
 //
 // It answers to test/cpgbench.c of corosync, which knows no second daemon.
 package bench

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build timing
 
 package bench
 
@@ -22,9 +22,6 @@ const (
 	firstCall      = "first call"
 	firstCallLimit = 5000
 )
-
-// controlRow compares Debian's libraries with themselves, which shows the noise. It is only logged.
-const controlRow = "  Debian's with itself"
 
 // libraryRow is one kind of measurement of the libraries.
 type libraryRow struct {

@@ -3,14 +3,15 @@
 package bench
 
 import (
-	"os"
+	"cmp"
+	"flag"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -19,7 +20,7 @@ func TestMain(m *testing.M) { netns.Main(m) }
 // formTimeout bounds the forming of a ring with token 1000 on a busy machine.
 const formTimeout = 30 * time.Second
 
-// settings come from the environment, see the package comment.
+// settings come from the flags.
 type settings struct {
 	length   time.Duration
 	reps     int
@@ -27,51 +28,35 @@ type settings struct {
 	sched    string
 	realtime bool // of the client
 	strict   bool
-	programs string
 	page     string // receives the tables; empty for none
 }
 
+var (
+	lengthFlag   = flag.Duration("length", 0, "length of one measurement (default 1s for messaging, 2s for services)")
+	repsFlag     = flag.Int("reps", 5, "measurements per daemon and row")
+	rowsFlag     = flag.String("rows", "", "regular expression for the rows to measure")
+	schedFlag    = flag.String("sched", "yes", "system.sched_rr of both daemons")
+	realtimeFlag = flag.Bool("realtime", false, "run the clients with real-time priority too")
+	strictFlag   = flag.Bool("strict", false, "fail if a row misses its target")
+	pageFlag     = flag.String("page", "", "Markdown file that receives each complete table, in the section named after its test")
+)
+
 func readSettings(t testing.TB) settings {
 	t.Helper()
-	if os.Getenv("COROSYNC_BENCH") == "" {
-		t.Skip("skip: COROSYNC_BENCH is not set (make bench sets it)")
+	harness.Admit(t)
+	rows, err := regexp.Compile(*rowsFlag)
+	harness.Must(t, err)
+	if *lengthFlag < 0 || *repsFlag < 1 {
+		t.Fatal("-length and -reps must be positive")
 	}
-	s := settings{length: 2 * time.Second, reps: 5, sched: "yes", programs: os.Getenv("COROSYNC_TEST_PROGRAMS")}
-	if v := os.Getenv("COROSYNC_BENCH_SECONDS"); v != "" {
-		f, err := strconv.ParseFloat(v, 64)
-		if err != nil || f <= 0 || f > 600 {
-			t.Fatalf("COROSYNC_BENCH_SECONDS=%q: not a number of seconds", v)
-		}
-		s.length = time.Duration(f * float64(time.Second))
-	}
-	if v := os.Getenv("COROSYNC_BENCH_REPS"); v != "" {
-		n, err := strconv.Atoi(v)
-		if err != nil || n < 1 || n > 1000 {
-			t.Fatalf("COROSYNC_BENCH_REPS=%q: not a count", v)
-		}
-		s.reps = n
-	}
-	re, err := regexp.Compile(os.Getenv("COROSYNC_BENCH_ROWS"))
-	if err != nil {
-		t.Fatalf("COROSYNC_BENCH_ROWS: %v", err)
-	}
-	s.rows = re
-	if v := os.Getenv("COROSYNC_BENCH_SCHED"); v != "" {
-		s.sched = v
-	}
-	s.realtime = os.Getenv("COROSYNC_BENCH_CLIENT") == "rr"
-	s.strict = os.Getenv("COROSYNC_BENCH_STRICT") != ""
-	s.page = os.Getenv("COROSYNC_BENCH_PAGE")
-	return s
+	return settings{cmp.Or(*lengthFlag, 2*time.Second), *repsFlag, rows, *schedFlag, *realtimeFlag, *strictFlag, *pageFlag}
 }
 
 // messagingSettings is readSettings with a shorter default length, for the tests that have many rows and use no disk.
 func messagingSettings(t testing.TB) settings {
 	t.Helper()
 	s := readSettings(t)
-	if os.Getenv("COROSYNC_BENCH_SECONDS") == "" {
-		s.length = time.Second
-	}
+	s.length = cmp.Or(*lengthFlag, time.Second)
 	return s
 }
 

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build timing
 
 package bench
 
@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -38,13 +39,13 @@ service {
 }
 `
 
-// TestCkptbench runs openais' own benchmark on one node, with openais 1.1.4 and with our service. COROSYNC_OPENAIS and
-// COROSYNC_OPENAIS_TESTS are those of tests/interop.
+// TestCkptbench runs openais' own benchmark on one node, with openais 1.1.4 and with our service. $COROSYNC_PEERS/openais and
+// $COROSYNC_PEERS/openais-tests are those of tests/interop.
 func TestCkptbench(t *testing.T) {
 	s := readSettings(t)
-	prefix, prog := os.Getenv("COROSYNC_OPENAIS"), filepath.Join(os.Getenv("COROSYNC_OPENAIS_TESTS"), "ckptbench")
-	if _, err := os.Stat(prog); err != nil || prefix == "" || !s.rows.MatchString("ckptbench") {
-		t.Skip("skip: COROSYNC_OPENAIS or COROSYNC_OPENAIS_TESTS does not name openais, or COROSYNC_BENCH_ROWS leaves ckptbench out")
+	prefix, prog := harness.Peer(t, "openais"), filepath.Join(harness.Peer(t, "openais-tests", "ckptbench"), "ckptbench")
+	if !s.rows.MatchString("ckptbench") {
+		t.Skip("skip: -rows leaves ckptbench out")
 	}
 	libraries := "LD_LIBRARY_PATH=" + filepath.Join(prefix, "lib")
 	run := func(n *netns.Node) string {

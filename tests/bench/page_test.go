@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -52,13 +53,17 @@ func (tab *table) subtest(t *testing.T, name string, f func(*testing.T)) {
 
 // command returns the command that repeats a table with the present settings.
 func command(name string) string {
-	var b strings.Builder
-	for _, suffix := range []string{"SECONDS", "REPS", "SCHED", "CLIENT"} {
-		if value := os.Getenv("COROSYNC_BENCH_" + suffix); value != "" {
-			fmt.Fprintf(&b, "COROSYNC_BENCH_%s=%s ", suffix, value)
+	command := "make bench TABLES=" + name
+	var args []string
+	flag.Visit(func(f *flag.Flag) {
+		if slices.Contains([]string{"length", "reps", "sched", "realtime"}, f.Name) {
+			args = append(args, fmt.Sprintf("-%s=%s", f.Name, f.Value))
 		}
+	})
+	if len(args) > 0 {
+		command += " ARGS='" + strings.Join(args, " ") + "'"
 	}
-	return b.String() + "make bench TABLES=" + name
+	return command
 }
 
 func (tab *table) markdown() string {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build timing
 
 package bench
 
@@ -17,19 +17,6 @@ import (
 
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
-)
-
-const (
-	daemonPackage  = "daemon/cmd/corosync"
-	pluginPackage  = "libcorosync-go/cmd/corosync-plugin"
-	svcloadPackage = "tests/bench/internal/svcload"
-
-	checkpointService = "openais_ckpt"
-	kvService         = "kv"
-	// diskDir holds the nodes' state directories. Unlike /tmp, it is normally on a disk.
-	diskDir = "/var/tmp"
-	// loadTimeout detects hangs of svcload.
-	loadTimeout = 10 * time.Minute
 )
 
 func requireDisk(t *testing.T) {

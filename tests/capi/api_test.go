@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -45,7 +46,7 @@ func programs(t *testing.T) []program {
 	if err != nil {
 		t.Fatal(err)
 	}
-	only := regexp.MustCompile(os.Getenv("COROSYNC_API_ONLY"))
+	only := regexp.MustCompile(*onlyPrograms)
 	var out []program
 	for _, f := range files {
 		name := strings.TrimSuffix(filepath.Base(f), ".c")
@@ -402,13 +403,10 @@ const overSockets = "\nsystem {\n\tqb_ipc_type: socket\n}\n"
 func compareSides(t *testing.T, ps []program, bin, tail string) {
 	c, g := netns.CDaemon(), netns.GoDaemon(t)
 	sides := []side{{name: "Debian's libraries on the C daemon", daemon: c}, {name: "Debian's libraries on our daemon", daemon: g}}
-	if libs, why := builtLibraries(t); why == "" {
-		sides = append(sides, side{name: "our libraries on the C daemon", daemon: c, libs: libs}, side{name: "our libraries on our daemon", daemon: g, libs: libs})
-		if tail == "" {
-			sides = append(sides, side{name: "our libraries on our daemon over coroipc", daemon: g, libs: libs, ipc: "coroipc"})
-		}
-	} else {
-		t.Logf("without our libraries: %s", why)
+	libs := needLibraries(t)
+	sides = append(sides, side{name: "our libraries on the C daemon", daemon: c, libs: libs}, side{name: "our libraries on our daemon", daemon: g, libs: libs})
+	if tail == "" {
+		sides = append(sides, side{name: "our libraries on our daemon over coroipc", daemon: g, libs: libs, ipc: "coroipc"})
 	}
 	texts := make([]map[string]string, len(sides))
 	t.Run("run", func(t *testing.T) {
@@ -420,9 +418,11 @@ func compareSides(t *testing.T, ps []program, bin, tail string) {
 			})
 		}
 	})
-	if dir := os.Getenv("COROSYNC_API_TRANSCRIPTS"); dir != "" {
-		save(t, dir, sides, texts)
-	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			save(t, harness.LogDir(t), sides, texts)
+		}
+	})
 	if texts[0] == nil {
 		t.Fatal("there is no reference")
 	}

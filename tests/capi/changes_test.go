@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -8,14 +8,14 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // TestRuntimeChanges leaves out one change to the Go runtime after the other: libcorosync-go/core/overlay names a test for each, which
 // must fail then.
 func TestRuntimeChanges(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: builds the core once for each patch; set COROSYNC_LONG_TESTS")
-	}
+	harness.Require(t, harness.Long)
 	libs := needLibraries(t)
 	list, err := exec.Command("go", "run", "../../libcorosync-go/core/overlay", "-list").Output()
 	if err != nil {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster || system
 
 package capi
 
@@ -165,16 +165,12 @@ func (p *cmanClient) events(want ...string) {
 // until repeats a command until it has this answer.
 func (p *cmanClient) until(command, answer string) {
 	p.c.t.Helper()
-	want := p.c.withAddresses(answer)
-	for deadline := time.Now().Add(cmanPatience); ; time.Sleep(10 * time.Millisecond) {
-		got := p.ask(command)
-		if got == want {
-			return
+	p.c.Eventually(cmanPatience, func() error {
+		if got, want := p.ask(command), p.c.withAddresses(answer); got != want {
+			return fmt.Errorf("%s: %s\n got %s\nwant %s", p.node.Name, command, got, want)
 		}
-		if time.Now().After(deadline) {
-			p.c.t.Fatalf("%s: %s\n got %s\nwant %s", p.node.Name, command, got, want)
-		}
-	}
+		return nil
+	})
 }
 
 // form starts the given nodes, waits for their ring, and returns an administrative client on each, by node ID.

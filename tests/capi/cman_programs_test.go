@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -11,16 +11,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // cmanProgram returns the path of an unmodified program of Red Hat Cluster Suite 3, or skips the test.
 func cmanProgram(t *testing.T, name string) string {
 	t.Helper()
-	dir := os.Getenv("COROSYNC_CMAN_PROGRAMS")
-	if dir == "" {
-		t.Skip("skip: COROSYNC_CMAN_PROGRAMS does not name a directory with cman_tool, qdiskd and mkqdisk")
-	}
+	dir := harness.Peer(t, "cman")
 	return filepath.Join(dir, name)
 }
 

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -22,6 +22,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/ring"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 const (
@@ -65,18 +66,14 @@ type daemonEnd interface {
 
 // TestDirect is about the messages that C writes and reads without the core.
 func TestDirect(t *testing.T) {
-	if _, err := exec.LookPath("gcc"); err != nil {
-		t.Skip("skip: gcc is not installed")
-	}
+	harness.Require(t, "gcc")
 	prog := filepath.Join(t.TempDir(), "direct")
 	args := []string{"-O1", "-g", "-Wall", "-Wextra", "-std=gnu11", "-I../../include", "-o", prog, "testdata/direct.c",
 		"../../libcorosync-go/shim/direct.c", "../../libcorosync-go/shim/memory.c",
 		"../../libcorosync-go/shim/qbring.c", "../../libcorosync-go/shim/coroipc.c", "-lpthread"}
 	checks := []string{"-fsanitize=address,undefined", "-fno-sanitize-recover=all"} // not every compiler has them
 	if exec.Command("gcc", append(args, checks...)...).Run() != nil {
-		if out, err := exec.Command("gcc", args...).CombinedOutput(); err != nil {
-			t.Fatalf("gcc: %v\n%s", err, out)
-		}
+		harness.Run(t, append([]string{"gcc"}, args...)...)
 	}
 	for name, test := range map[string]func(*testing.T, *direct){
 		"requests": directRequests, "each": directEach, "replies": directReplies, "refuses": directRefuses, "events": directEvents, "broken": directBroken,

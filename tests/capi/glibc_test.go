@@ -1,22 +1,19 @@
-//go:build linux
+//go:build system
 
 package capi
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // The libraries run on glibc 2.28, whether they were built on it or on this machine. So does the plug-in host.
 func TestOldGlibc(t *testing.T) {
-	root := os.Getenv("COROSYNC_OLD_GLIBC")
-	if root == "" {
-		t.Skip("skip: COROSYNC_OLD_GLIBC names no directory with the headers and libraries of glibc 2.28, and a libgcc_s for it")
-	}
+	root := harness.Peer(t, "glibc-2.28")
 	lib := root + "/lib64"
 	loaders, _ := filepath.Glob(lib + "/ld-linux*.so.*")
 	if len(loaders) == 0 {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // headerNames are the files of include/corosync, all of them.
@@ -283,7 +285,7 @@ func layout(t *testing.T, include string) string {
 func TestLayout(t *testing.T) {
 	const golden = "testdata/layout-amd64.golden"
 	ours := layout(t, ourHeaders())
-	if os.Getenv("UPDATE_GOLDEN") != "" {
+	if *update {
 		if err := os.WriteFile(golden, []byte(layout(t, debianHeaders(t))), 0o644); err != nil {
 			t.Fatal(err)
 		}
@@ -303,9 +305,7 @@ func TestLayout(t *testing.T) {
 // TestPkgConfig: the files for pkg-config are Debian's when the directories and the version are. A program may ask for a version, so
 // ours is that of the interface, which is not older than Debian's.
 func TestPkgConfig(t *testing.T) {
-	if _, err := exec.LookPath("make"); err != nil {
-		t.Skip("skip: make is not installed")
-	}
+	harness.Require(t, "make")
 	made, err := filepath.Glob("/usr/lib/*/pkgconfig/libcpg.pc")
 	if err != nil || len(made) == 0 {
 		t.Skip("skip: libcpg.pc is not installed (Debian: libcpg-dev)")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/corosync-go/corosync/tests/netns"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/onenode"
 )
 
@@ -14,9 +14,7 @@ import (
 // It lives until the process ends. Hosts of the libraries run as children of the test.
 func inProcessNode(t *testing.T) {
 	t.Helper()
-	if ok, why := netns.Supported(); !ok {
-		t.Skip("skip: " + why)
-	}
+	harness.Require(t, harness.Namespaces)
 	theNode.once.Do(func() { theNode.err = onenode.Start("capi") })
 	if theNode.err != nil {
 		t.Fatal(theNode.err)

@@ -1,13 +1,14 @@
-//go:build linux
+//go:build system
 
 package capi
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // last1x are the libraries of corosync 1.4 that 3.x has not, with their version nodes and functions.
@@ -23,7 +24,7 @@ var last1x = map[string]struct {
 	"pload": {"COROSYNC_PLOAD_1.0", "fd_get finalize initialize start"},
 }
 
-// TestSymbols1x: name, versions and functions of these libraries are those of 1.4. COROSYNC_1X_PROGRAMS is a directory that has the
+// TestSymbols1x: name, versions and functions of these libraries are those of 1.4. $COROSYNC_PEERS/corosync1 is a directory that has the
 // libraries themselves. What they export by accident, ours do not.
 func TestSymbols1x(t *testing.T) {
 	dir := needLibraries(t)
@@ -43,17 +44,16 @@ func TestSymbols1x(t *testing.T) {
 				t.Errorf("%s has %s with version %q", so, symbol, version)
 			}
 		}
-		theirs := filepath.Join(os.Getenv("COROSYNC_1X_PROGRAMS"), so)
-		if _, err := os.Stat(theirs); err != nil {
-			continue
-		}
-		for symbol, version := range exported(t, theirs) {
-			if !strings.HasPrefix(symbol, name+"_") || strings.HasPrefix(symbol, "confdb_sa_") {
-				continue
+		t.Run(so, func(t *testing.T) {
+			theirs := filepath.Join(harness.Peer(t, "corosync1", so), so)
+			for symbol, version := range exported(t, theirs) {
+				if !strings.HasPrefix(symbol, name+"_") || strings.HasPrefix(symbol, "confdb_sa_") {
+					continue
+				}
+				if have, ok := ours[symbol]; !ok || version != "" && version != have {
+					t.Errorf("%s of 1.4 has %s with version %q, ours %q", so, symbol, version, have)
+				}
 			}
-			if have, ok := ours[symbol]; !ok || version != "" && version != have {
-				t.Errorf("%s of 1.4 has %s with version %q, ours %q", so, symbol, version, have)
-			}
-		}
+		})
 	}
 }

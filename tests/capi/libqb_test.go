@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // withoutLibqb returns compiler options for a copy of the system's include path that lacks the directory qb.
@@ -58,9 +60,7 @@ func TestHeadersWithoutLibqb(t *testing.T) {
 
 // Programs written for upstream's headers may use libqb without including it.
 func TestHeadersPassOnLibqb(t *testing.T) {
-	if _, err := os.Stat("/usr/include/qb/qbhdb.h"); err != nil {
-		t.Skip("skip: libqb's headers are not installed (Debian: libqb-dev)")
-	}
+	harness.Require(t, "/usr/include/qb/qbhdb.h")
 	const program = `
 DECLARE_HDB_DATABASE(database, NULL);
 int main(void) {

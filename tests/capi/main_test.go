@@ -1,23 +1,19 @@
-//go:build linux
+//go:build cluster || system
 
 package capi
 
 import (
 	"flag"
-	"strconv"
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-// sidesAtOnce is how many sides of TestFunctions there are. They wait most of the time.
-const sidesAtOnce = 5
+func TestMain(m *testing.M) { netns.Main(m) }
 
-func TestMain(m *testing.M) {
-	flag.Parse()
-	p := flag.Lookup("test.parallel")
-	if n, err := strconv.Atoi(p.Value.String()); err == nil && n < sidesAtOnce {
-		_ = p.Value.Set(strconv.Itoa(sidesAtOnce))
-	}
-	netns.Main(m)
-}
+var needLibraries = netns.BuildLibraries
+
+var (
+	onlyPrograms = flag.String("only", "", "regular expression for the programs of TestFunctions")
+	update       = flag.Bool("update", false, "rewrite the golden files")
+)

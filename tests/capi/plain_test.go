@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // plainTimeout bounds a host program that neither ends nor stands still.
@@ -168,9 +170,7 @@ func plainBuild(t *testing.T, ours string) string {
 // TestPlainBuild: the hazards are none that could not be met. Each makes a plain build fail, in the way that is told; those that do
 // not are told too, so that the table in doc.go stays true. Over libqb's protocol; in the plain builds no message avoids the core.
 func TestPlainBuild(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: a control run with libraries that we do not ship; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	harness.Require(t, harness.Long)
 	ours := needLibraries(t)
 	inProcessNode(t)
 	progs := hazardPrograms(t, ours)

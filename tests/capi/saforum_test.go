@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package capi
 
@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // saForum are our libraries for services of the SA Forum: the version that most functions of openais 1.1.4 have, and those without any.
@@ -27,7 +29,7 @@ var saForum = map[string]struct{ soname, node, plain, newer, functions string }{
 	"SaTmr": {"3", "OPENAIS_TMR_A.01.01", "saTmrFinalize", "", ""},
 }
 
-// TestSymbolsSAForum: they have the functions of their headers, with these versions. COROSYNC_OPENAIS is an installation of openais 1.1.4,
+// TestSymbolsSAForum: they have the functions of their headers, with these versions. $COROSYNC_PEERS/openais is an installation of openais 1.1.4,
 // whose libraries have the same.
 func TestSymbolsSAForum(t *testing.T) {
 	dir := needLibraries(t)
@@ -55,14 +57,13 @@ func TestSymbolsSAForum(t *testing.T) {
 		if !maps.Equal(ours, want) {
 			t.Errorf("%s has %v, want %v", so, ours, want)
 		}
-		theirs := filepath.Join(os.Getenv("COROSYNC_OPENAIS"), "lib", so)
-		if _, err := os.Stat(theirs); err != nil {
-			continue
-		}
-		for symbol, version := range exported(t, theirs) {
-			if have, ok := ours[symbol]; strings.HasPrefix(symbol, "s"+name[1:]) && (!ok || version != have) {
-				t.Errorf("%s of openais has %s with version %q, ours %q", so, symbol, version, have)
+		t.Run(so, func(t *testing.T) {
+			theirs := filepath.Join(harness.Peer(t, "openais", "lib/"+so), "lib", so)
+			for symbol, version := range exported(t, theirs) {
+				if have, ok := ours[symbol]; strings.HasPrefix(symbol, "s"+name[1:]) && (!ok || version != have) {
+					t.Errorf("%s of openais has %s with version %q, ours %q", so, symbol, version, have)
+				}
 			}
-		}
+		})
 	}
 }

@@ -1,16 +1,16 @@
-//go:build linux
+//go:build system
 
 package capi
 
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -118,9 +118,7 @@ func compileStarting(t *testing.T) string {
 	for _, l := range []string{"cpg", "cmap", "quorum", "votequorum", "cfg"} {
 		args = append(args, "-l:"+sonames[l])
 	}
-	if msg, err := exec.Command(cc, args...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, msg)
-	}
+	harness.Run(t, append([]string{cc}, args...)...)
 	if err := os.Chmod(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}

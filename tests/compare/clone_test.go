@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package compare
 
@@ -11,6 +11,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/inject"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -22,7 +23,7 @@ func TestCloneIsIgnoredAndReported(t *testing.T) {
 	for _, s := range []faults.Scenario{{Transport: netns.Knet}, {Transport: netns.UDPU}} {
 		t.Run(s.Transport, func(t *testing.T) {
 			t.Parallel()
-			s.Nodes, s.Token, s.Faults = 2, 5*time.Second, []faults.Fault{{Kind: faults.Clone, Node: 2, SameAddress: true}}
+			s.Nodes, s.Token, s.Faults = 2, 5*time.Second, []fault.Fault{{Kind: fault.Clone, Node: 2, SameAddress: true}}
 			status := netns.BuildGo(t, "libcorosync-go/cmd/corosync-status")
 			c := inject.New(t, s, netns.GoDaemon(t))
 			peer, original, clone := c.Node(1), c.Node(2), c.Node(3)

@@ -4,7 +4,6 @@ package compare
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -99,19 +98,6 @@ func playRound(t *testing.T, s faults.Scenario, number int, logs string) (round,
 		return round{}, false
 	}
 	return round{*outcomes[0], *outcomes[1]}, true
-}
-
-// newLogDir creates a directory that outlives the test.
-func newLogDir(t *testing.T) string {
-	base := os.Getenv("COROSYNC_TEST_ARTIFACTS")
-	if base != "" {
-		_ = os.MkdirAll(base, 0o755) // MkdirTemp reports the failure
-	}
-	dir, err := os.MkdirTemp(base, "compare-")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir
 }
 
 func TestOnlyRepeatedDifferencesCount(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package compare
 
@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -14,11 +15,11 @@ import (
 // A fault that did nothing would make every comparison pass. In their extreme forms, these split a ring of two.
 func TestFaultsTakeEffect(t *testing.T) {
 	t.Parallel()
-	for _, f := range []faults.Fault{
-		loss(2, 100, faults.Inbound),
+	for _, f := range []fault.Fault{
+		loss(2, 100, fault.Inbound),
 		flap(2, time.Hour, time.Hour),
-		{Kind: faults.Delay, Node: 2, Delay: time.Hour},
-		{Kind: faults.SlowCPU, Node: 2, Down: time.Hour, Period: time.Hour},
+		{Kind: fault.Delay, Node: 2, Delay: time.Hour},
+		{Kind: fault.SlowCPU, Node: 2, Down: time.Hour, Period: time.Hour},
 	} {
 		t.Run(string(f.Kind), func(t *testing.T) {
 			t.Parallel()
@@ -38,7 +39,7 @@ func TestFaultsTakeEffect(t *testing.T) {
 
 func TestDiskHangs(t *testing.T) {
 	t.Parallel()
-	r := start(t, quickPair(faults.Fault{Kind: faults.HungDisk, Node: 2}), netns.CDaemon())
+	r := start(t, quickPair(fault.Fault{Kind: fault.HungDisk, Node: 2}), netns.CDaemon())
 	stop := r.StartFaults()
 	write := []string{"touch", "/var/lib/corosync/file"}
 	r.Node(1).Exec(write...)
@@ -57,13 +58,13 @@ func TestCloneHasTheSameID(t *testing.T) {
 	for _, same := range []bool{false, true} {
 		t.Run(fmt.Sprint("same address ", same), func(t *testing.T) {
 			t.Parallel()
-			r := start(t, quickPair(faults.Fault{Kind: faults.Clone, Node: 2, SameAddress: same}), netns.CDaemon())
+			r := start(t, quickPair(fault.Fault{Kind: fault.Clone, Node: 2, SameAddress: same}), netns.CDaemon())
 			r.StartFaults()
 			r.Node(3).WaitLog(`Members joined:( 1)? 2`, 0, formTimeout)
 		})
 	}
 }
 
-func quickPair(f faults.Fault) faults.Scenario {
-	return faults.Scenario{Nodes: 2, Transport: netns.UDPU, Token: time.Second, Traffic: faults.Steady(200), Faults: []faults.Fault{f}}
+func quickPair(f fault.Fault) faults.Scenario {
+	return faults.Scenario{Nodes: 2, Transport: netns.UDPU, Token: time.Second, Traffic: faults.Steady(200), Faults: []fault.Fault{f}}
 }

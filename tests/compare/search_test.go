@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package compare
 
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -60,8 +61,9 @@ func TestCompare(t *testing.T) {
 		t.Fatal(why)
 	}
 	netns.Need(t, netns.CDaemon().Path, netns.GoDaemon(t).Path)
+	harness.Admit(t) // one share for all: the two sides of a scenario must run at the same time
 	buildClient(t)
-	logs := newLogDir(t)
+	logs := harness.LogDir(t)
 	fmt.Printf("%d scenarios; logs are in %s\n", len(seeds), logs)
 
 	results := make([]comparison, len(seeds))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/report"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -51,7 +52,7 @@ func summary(results []comparison) string {
 	}
 	for _, kind := range faults.Kinds() {
 		addRow(string(kind), func(s faults.Scenario) bool {
-			return slices.ContainsFunc(s.Faults, func(f faults.Fault) bool { return f.Kind == kind })
+			return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Kind == kind })
 		})
 	}
 	addRow("mixed rings", func(s faults.Scenario) bool { return len(s.CNodes) > 0 })
@@ -113,7 +114,7 @@ func publish(t *testing.T, path, text, command string) {
 
 func TestSummaryFitsThePage(t *testing.T) {
 	netns.Need(t, netns.CDaemon().Path)
-	s := faults.Scenario{Seed: 7, Duration: 10 * time.Second, Faults: []faults.Fault{{Kind: faults.Loss}}}
+	s := faults.Scenario{Seed: 7, Duration: 10 * time.Second, Faults: []fault.Fault{{Kind: fault.Loss}}}
 	bad := outcome{Gaps: faults.Gaps{Stalled: 4 * time.Second}, lostQuorum: true}
 	results := []comparison{{scenario: faults.Scenario{Seed: 8}}}
 	for _, rounds := range [][]round{{{}}, {{c: bad}}, {{ours: bad}, {}}, {{ours: bad}, {ours: bad}}} {

@@ -1,3 +1,5 @@
+//go:build system
+
 package compat
 
 import (
@@ -6,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -33,7 +36,7 @@ var breaks = []struct{ surface, files, before, after, want string }{
 
 // TestBreaksAreDetected applies the breaks to a copy of the working tree.
 func TestBreaksAreDetected(t *testing.T) {
-	skipIfShort(t)
+	harness.Require(t, harness.System)
 	broken := &tree{dir: t.TempDir()}
 	workingTree(t).run(t, "cp", "-R", "go.mod", "go.sum", "Makefile", "daemon", "include", "lcr", "libcorosync-go",
 		"packaging", "tests", broken.dir)

@@ -1,13 +1,16 @@
+//go:build system
+
 package compat
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // builtInFlags are accepted without being in the tables that commandLines reads, and so is --help everywhere.
@@ -92,10 +95,8 @@ func sameWords(t *testing.T, what string, got, want []string) {
 }
 
 func TestHelpAndCompletion(t *testing.T) {
-	skipIfShort(t)
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip("skip: no bash")
-	}
+	harness.Require(t, harness.System)
+	harness.Require(t, "bash")
 	c := buildCommands(t, workingTree(t))
 	entries := commandLines(t, c.tree)
 	for _, p := range c.programs(t) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -46,9 +47,7 @@ func cmapConstants(t *testing.T, tr *tree) []string {
 
 // cmapKeys lists the keys and types in both maps of a running two-node cluster.
 func cmapKeys(t *testing.T, tr *tree) []string {
-	if ok, why := netns.Supported(); !ok {
-		t.Skip("skip: " + why)
-	}
+	harness.Require(t, harness.Namespaces)
 	check(t, netns.ProvideTools("corosync-cmapctl"))
 	daemon := netns.Daemon{Name: "go", Path: filepath.Join(t.TempDir(), "corosync")}
 	tr.run(t, "go", "build", "-o", daemon.Path, "./daemon/cmd/corosync")

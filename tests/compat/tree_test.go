@@ -7,12 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -26,17 +26,11 @@ type tree struct {
 }
 
 func workingTree(t *testing.T) *tree {
-	dir, err := filepath.Abs("../..")
-	check(t, err)
-	return &tree{dir: dir}
+	check(t, harness.DependOnSources())
+	return &tree{dir: harness.Top}
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = harness.Must
 
 func readFile(t *testing.T, path string) string {
 	t.Helper()

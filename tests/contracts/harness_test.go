@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package contracts
 
@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/await"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -171,12 +173,7 @@ func step(t *testing.T, name string) {
 	check(t, err)
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var check = harness.Must
 
 func wantError(t *testing.T, err, want error) {
 	t.Helper()
@@ -204,14 +201,8 @@ func testContext(t *testing.T) context.Context {
 // eventually repeats f until it succeeds.
 func eventually(t *testing.T, what string, f func() error) {
 	t.Helper()
-	for deadline := time.Now().Add(timeout); ; time.Sleep(20 * time.Millisecond) {
-		err := f()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: %v", what, err)
-		}
+	if err := await.Poll(timeout, f); err != nil {
+		t.Fatalf("%s: %v", what, err)
 	}
 }
 

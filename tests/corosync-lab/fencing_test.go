@@ -1,19 +1,18 @@
-//go:build linux
+//go:build cluster
 
 package main
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 func TestFencing(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: COROSYNC_LONG_TESTS is not set; tests/replication uses the same agent")
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	u := newUser(t)
 	netns.Install(t, filepath.Dir(netns.BuildGo(t, "daemon/cmd/corosync")), netns.BuildGo(t, "libcorosync-go/cmd/corosync-fence"))
 	u.types("up --fencing --mix go,c", 2, "needs corosync-go on all nodes")

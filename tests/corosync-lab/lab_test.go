@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package main
 
@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -31,18 +32,11 @@ type user struct {
 }
 
 func newUser(t *testing.T) *user {
-	if ok, why := netns.Supported(); !ok {
-		t.Skip("skip: " + why)
-	}
+	harness.Require(t, harness.Namespaces)
+	harness.Admit(t)
 	u := &user{t: t, program: netns.BuildGo(t, "daemon/cmd/corosync-lab"), runtime: t.TempDir()}
 	path := os.Getenv("PATH")
 	for _, p := range []string{u.program, netns.BuildGo(t, "daemon/cmd/corosync"), netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")} {
-		// Everybody may enter the directory of a program, and the one above it.
-		for _, d := range []string{filepath.Dir(p), filepath.Dir(filepath.Dir(p))} {
-			if err := os.Chmod(d, 0o755); err != nil {
-				t.Fatal(err)
-			}
-		}
 		path = filepath.Dir(p) + ":" + path
 	}
 	if ids, err := os.ReadFile("/proc/self/uid_map"); err == nil && strings.Contains(string(ids), "4294967295") {
@@ -119,6 +113,7 @@ func (u *user) nothingLeft() {
 
 // A session, from the first command to the last.
 func TestSession(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	u.types("status", 1, "create it with `corosync-lab up`")
 	u.types("up", 0, `(?s)3 nodes, knet, 2 links each.* 3 of 3 nodes, quorate`)
@@ -152,6 +147,7 @@ func TestSession(t *testing.T) {
 
 // Whatever kills the keeper, nothing is left, and the next lab begins.
 func TestKeeperDies(t *testing.T) {
+	t.Parallel()
 	u := newUser(t)
 	for i := range 2 { // the process outside, and process 1 of the namespaces
 		u.types("up -n 2", 0, "2 of 2 nodes, quorate")

@@ -4,7 +4,7 @@
 // The nodes here have stand-ins for systemctl, scp and sudo, in testdata/shell.sh. TestManual in tests/packages follows the
 // same pages, and those on installation and Pacemaker, with the real programs.
 //
-// COROSYNC_LONG_TESTS=1 adds the README's build, demo and installation.
+// -tags long adds the README's build, demo and installation.
 //
 // The package has tests only.
 package docs

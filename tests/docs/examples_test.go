@@ -1,16 +1,16 @@
-//go:build linux
+//go:build cluster
 
 package docs
 
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/manual"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -22,17 +22,11 @@ func firstClient(t *testing.T, page, file string) string {
 	return path
 }
 
-func compile(t *testing.T, argv ...string) {
-	t.Helper()
-	if out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", argv, err, out)
-	}
-}
-
 func TestGoExample(t *testing.T) {
+	t.Parallel()
 	c := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t)})
 	source := firstClient(t, "go-api.md", "chat.go")
-	compile(t, "go", "build", "-o", source+".bin", source)
+	harness.Run(t, "go", "build", "-o", source+".bin", source)
 	c.UpAndFormed(time.Minute)
 	client := c.Node(1).Spawn("chat", source+".bin")
 	c.Eventually(time.Minute, func() error {
@@ -44,6 +38,7 @@ func TestGoExample(t *testing.T) {
 }
 
 func TestCExampleCompiles(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "gcc")
-	compile(t, "gcc", "-Wall", "-Werror", "-fsyntax-only", "-I"+root+"/include", firstClient(t, "c-api.md", "chat.c"))
+	harness.Run(t, "gcc", "-Wall", "-Werror", "-fsyntax-only", "-I"+root+"/include", firstClient(t, "c-api.md", "chat.c"))
 }

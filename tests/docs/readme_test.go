@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package docs
 
@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/manual"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -20,11 +21,11 @@ const installCommand = `sudo env "PATH=$PATH" make install`
 // All other commands run as they are written.
 var dryRuns = map[string]struct {
 	reason string
-	always bool // also with COROSYNC_LONG_TESTS
+	always bool // also with -tags long
 }{
-	"make":         {reason: "it is slow; COROSYNC_LONG_TESTS=1 runs it"},
-	"make demo":    {reason: "it is slow; COROSYNC_LONG_TESTS=1 runs it"},
-	installCommand: {reason: "it is slow; COROSYNC_LONG_TESTS=1 runs it"},
+	"make":         {reason: "it is slow; -tags long runs it"},
+	"make demo":    {reason: "it is slow; -tags long runs it"},
+	installCommand: {reason: "it is slow; -tags long runs it"},
 	"make check":   {reason: "it repeats other tests", always: true},
 	"make test":    {reason: "it includes this test", always: true},
 }
@@ -60,11 +61,12 @@ func copyTree(t *testing.T) string {
 }
 
 func TestReadmeCommands(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "make", "gcc")
 	node := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t)}).Node(1)
 	tree, destdir, runtimeDir := copyTree(t), t.TempDir(), t.TempDir()
 	must(t, os.Chmod(runtimeDir, 0o700)) // corosync-lab requires that
-	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
+	long := harness.Has(harness.Long)
 	if !long {
 		installPrograms(t, tree+"/build", "daemon/cmd/corosync", "daemon/cmd/corosync-lab")
 	}
@@ -101,6 +103,7 @@ func TestReadmeCommands(t *testing.T) {
 }
 
 func TestReadmeImports(t *testing.T) {
+	t.Parallel()
 	args := []string{"list"}
 	for _, block := range manual.Read(t, root+"/README.md").Blocks {
 		for _, match := range regexp.MustCompile(`import "(.*)"`).FindAllStringSubmatch(block.Text, -1) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package docs
 
@@ -60,6 +60,7 @@ func output(t *testing.T, run manual.Shell, node, script string) string {
 
 // TestTutorial follows getting-started.md, and the pages that continue it.
 func TestTutorial(t *testing.T) {
+	t.Parallel()
 	run := exampleNodes(t)
 	manual.Read(t, root+"/docs/getting-started.md").Follow(t, run)
 	if out := output(t, run, "node1", "corosync-status --check || true"); !strings.Contains(out, "ring1_addr") {

@@ -21,7 +21,7 @@
 // Three things test the checks:
 //
 //   - A table for each rule has a good history, and the least damage that breaks the rule.
-//   - A model that keeps the promises makes random histories. They must pass, and damage to them must be found. HISTORY=n
+//   - A model that keeps the promises makes random histories. They must pass, and damage to them must be found. SEED=n
 //     repeats one.
 //   - Daemons that are broken on purpose must be found out, see tests/sim.
 //

@@ -3,10 +3,10 @@ package history
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // A model is a cluster that keeps all promises, in the simplest way: each ring has one list of messages, from which its
@@ -248,17 +248,7 @@ func (h *recorded) judge() []Violation {
 
 // histories is how many random ones are looked at.
 func histories(t *testing.T) (first, n uint64) {
-	if s := os.Getenv("HISTORY"); s != "" {
-		first, err := strconv.ParseUint(s, 10, 64)
-		if err != nil {
-			t.Fatalf("HISTORY: %v", err)
-		}
-		return first, 1
-	}
-	if testing.Short() {
-		return 1, 50
-	}
-	return 1, 120
+	return seed.Range(t, 1, 120)
 }
 
 func TestRandomHistoriesPass(t *testing.T) {
@@ -266,7 +256,7 @@ func TestRandomHistoriesPass(t *testing.T) {
 	for seed := first; seed < first+n; seed++ {
 		h := makeHistory(seed)
 		if vs := h.judge(); len(vs) > 0 {
-			t.Fatalf("HISTORY=%d: a correct history is rejected:\n%s", seed, Report(vs))
+			t.Fatalf("SEED=%d: a correct history is rejected:\n%s", seed, Report(vs))
 		}
 	}
 }
@@ -422,7 +412,7 @@ func TestRandomDamageIsFound(t *testing.T) {
 				d.do(s)
 				vs := h.judge()
 				if !slices.ContainsFunc(vs, func(v Violation) bool { return slices.Contains(d.want, v.Property) && len(v.Events) > 0 }) {
-					t.Fatalf("HISTORY=%d: not found at %+v; reported:\n%s", seed, s, Report(vs))
+					t.Fatalf("SEED=%d: not found at %+v; reported:\n%s", seed, s, Report(vs))
 				}
 			}
 			if done*4 < int(n) {

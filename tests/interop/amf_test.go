@@ -1,10 +1,11 @@
+//go:build system
+
 package interop
 
 import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -21,9 +23,7 @@ func compileOurs(t *testing.T, source string, libraries ...string) (program stri
 	dir := netns.BuildLibraries(t)
 	program = filepath.Join(t.TempDir(), strings.TrimSuffix(filepath.Base(source), ".c"))
 	args := append([]string{"-Wall", "-Wextra", "-Werror", "-I../../include", "-o", program, source, "-L" + dir, "-Wl,-rpath-link," + dir}, libraries...)
-	if out, err := exec.Command("gcc", args...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	harness.Run(t, append([]string{"gcc"}, args...)...)
 	return program
 }
 
@@ -114,6 +114,7 @@ func startComponents(t *testing.T, nodes int, conf func([]*netns.Node) string, p
 
 // TestComponent: the work of a component that dies, or whose node does, is another one's within a second or so.
 func TestComponent(t *testing.T) {
+	t.Parallel()
 	program, libraries := compileOurs(t, "testdata/component.c", "-lSaAmf"), netns.BuildLibraries(t)
 	s := startComponents(t, 3, func(nodes []*netns.Node) string {
 		return amfConf(nodes, "saAmfSGRedundancyModel = 2n\n", "ip {\n10.0.0.100\n}", func(n *netns.Node) string {
@@ -205,10 +206,8 @@ func TestComponent(t *testing.T) {
 // TestOpenAISComponent runs a component that comes with openais. It reports an error after some health checks, so it is started
 // again, then its unit, and then the other one has the work.
 func TestOpenAISComponent(t *testing.T) {
-	program := filepath.Join(os.Getenv("COROSYNC_OPENAIS_TESTS"), "testamf1")
-	if _, err := os.Stat(program); err != nil {
-		t.Skip("skip: COROSYNC_OPENAIS_TESTS has no testamf1")
-	}
+	t.Parallel()
+	program := filepath.Join(harness.Peer(t, "openais-tests", "testamf1"), "testamf1")
 	libraries := netns.BuildLibraries(t)
 	s := startComponents(t, 2, func(nodes []*netns.Node) string {
 		return amfConf(nodes, "saAmfSGRedundancyModel = nplusm\nsaAmfSGCompRestartMax = 1\nsaAmfSGSuRestartMax = 1\n", "good_health_limit {\n10\n}",
@@ -246,6 +245,7 @@ func TestOpenAISComponent(t *testing.T) {
 
 // A wrong configuration is named with its line.
 func TestWrongModel(t *testing.T) {
+	t.Parallel()
 	c := netns.New(t, netns.Options{Nodes: 1, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(withRunner(t), "corosync")}})
 	c.Start()
 	c.WaitRing(formTimeout)

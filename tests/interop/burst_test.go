@@ -1,15 +1,15 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
 )
@@ -35,10 +35,11 @@ func awaitBursts(t *testing.T, clients []*netns.Proc) {
 
 // TestSendInCallback sends a whole state without reading, as pmxcfs and dlm_controld do for a node that joins.
 func TestSendInCallback(t *testing.T) {
+	t.Parallel()
 	commands := burstClients(t)
 	c := netns.New(t, netns.Options{Nodes: 3, Transport: netns.Knet, TokenMS: 5000, Daemon: netns.GoDaemon(t)})
 	ring := c.UpAndFormed(formTimeout)
-	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
+	long := harness.Has(harness.Long)
 	for _, load := range []struct {
 		name                string
 		nodes, members      int // of a group
@@ -77,6 +78,7 @@ func TestSendInCallback(t *testing.T) {
 
 // TestUpgradeWithBacklog carries unread events to the latest release and back.
 func TestUpgradeWithBacklog(t *testing.T) {
+	t.Parallel()
 	commands, current := burstClients(t), netns.GoDaemon(t)
 	released := release.Program(t, release.Latest, "daemon/cmd/corosync")
 	cfgtool := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -15,6 +15,7 @@ const qdeviceConf = "\tdevice {\n\t\tmodel: net\n\t\tvotes: 1\n\t\tnet {\n\t\t\t
 
 // TestGoClients calls every function of the Go client packages on both daemons, on ours over both protocols.
 func TestGoClients(t *testing.T) {
+	t.Parallel()
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		check := netns.BuildGo(t, "tests/interop/testdata/apicheck")
 		c := netns.New(t, netns.Options{Nodes: 2, Daemons: m.daemons(t, 2), QuorumText: qdeviceConf})

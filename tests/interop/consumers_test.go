@@ -1,14 +1,14 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -17,6 +17,7 @@ import (
 // TestQdeviceWithLibraries runs corosync-qdevice with our libraries, in the foreground on node 1 and in the background
 // on node 2. There it forks after it has opened its cmap handle, and goes on with it in the child.
 func TestQdeviceWithLibraries(t *testing.T) {
+	t.Parallel()
 	qdeviceScenario(t, "g", "c")
 }
 
@@ -63,6 +64,7 @@ func qdeviceScenario(t *testing.T, mixes ...mix) {
 
 // TestNotifydWithLibraries: notifyd daemonizes before its first call, and follows a death.
 func TestNotifydWithLibraries(t *testing.T) {
+	t.Parallel()
 	notifydScenario(t, "g", "c")
 }
 
@@ -94,9 +96,7 @@ func notifydScenario(t *testing.T, mixes ...mix) {
 
 // TestLibrariesOverCoroIPC lets the programs of others do the same once more on our daemon, over the other protocol.
 func TestLibrariesOverCoroIPC(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	harness.Require(t, harness.Long)
 	t.Setenv(ipcVariable, "coroipc")
 	t.Run("notifyd", func(t *testing.T) { notifydScenario(t, "g") })
 	t.Run("qdevice", func(t *testing.T) { qdeviceScenario(t, "g") })

@@ -1,13 +1,15 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -36,14 +38,16 @@ func TestOpenAISOnCoroipcc(t *testing.T) {
 	linkAll(t, lib, prefix+"/lib/libSa*.so.*")
 	linkAll(t, lib, ours+"/libcoro*")
 	linkAll(t, bin, ours+"/corosync-plugin-host")
-	t.Setenv("COROSYNC_OPENAIS", mixed)
+	peers := t.TempDir()
+	harness.Must(t, errors.Join(os.Symlink(mixed, peers+"/openais"), os.Symlink(harness.Peer(t, "openais-tests"), peers+"/openais-tests")))
+	t.Setenv("COROSYNC_PEERS", peers)
 	cfgtool := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 
 	for _, kind := range []string{"built-in services", "plug-ins"} {
 		t.Run(kind, func(t *testing.T) {
 			c := netns.New(t, netns.Options{Nodes: 3, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(bin, "corosync")}})
 			c.UpAndFormed(formTimeout)
-			loaded := c.Node(2).Exec(with(lib, "LD_TRACE_LOADED_OBJECTS=1", filepath.Join(os.Getenv("COROSYNC_OPENAIS_TESTS"), "testckpt"))...)
+			loaded := c.Node(2).Exec(with(lib, "LD_TRACE_LOADED_OBJECTS=1", filepath.Join(harness.Peer(t, "openais-tests"), "testckpt"))...)
 			for _, name := range []string{"libSaCkpt.so.3", "libcoroipcc.so.4", "libcorosync-go-shim.so.1"} {
 				if !strings.Contains(loaded, filepath.Join(lib, name)) {
 					t.Fatalf("testckpt does not load %s from %s:\n%s", name, lib, loaded)

@@ -1,17 +1,17 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -356,16 +356,17 @@ func allowed(line string) bool {
 
 // TestDifferential plays each scenario on C daemons and on ours, and compares
 // what quorumtool says after each step, which kinds of lines the logs have and
-// how daemons ended. With COROSYNC_LONG_TESTS=1 also on C daemons a second time,
+// how daemons ended. With -tags long also on C daemons a second time,
 // which shows that a scenario has one outcome.
 func TestDifferential(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "corosync-cfgtool", "corosync-cmapctl")
 	for _, s := range scenarios {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			ref := play(t, s.opt, s.steps, nil)
 			mixes := []mix{"g"}
-			if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+			if harness.Has(harness.Long) {
 				mixes = []mix{"c", "g"}
 			}
 			for _, m := range mixes {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -33,6 +33,7 @@ type dlm struct {
 //
 // dlm_controld uses CPG with ring ids, QUORUM of model 1, CMAP and CFG. Meanwhile it forks helpers and agents.
 func TestDLM(t *testing.T) {
+	t.Parallel()
 	compareDLM(t, consumerSides(netns.BuildLibraries(t))...)
 }
 

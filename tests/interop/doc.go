@@ -8,9 +8,9 @@
 // about ours. Where the peers are not installed the tests skip;
 // tests/peers/install-debian.sh installs them.
 //
-// COROSYNC_TEST_PROGRAMS names a directory with corosync's own test programs
+// $COROSYNC_PEERS/corosync-tests names a directory with corosync's own test programs
 // (the test/ directory of its sources, built against the installed libraries);
-// the tree holds neither them nor a way to get them. COROSYNC_1X_PROGRAMS does the
-// same for the libraries, tools and test programs of corosync 1.4, and COROSYNC_OPENSAF_TESTS
+// the tree holds neither them nor a way to get them. $COROSYNC_PEERS/corosync1 does the
+// same for the libraries, tools and test programs of corosync 1.4, and $COROSYNC_PEERS/opensaf-tests
 // for the conformance tests of OpenSAF. testdata/opensaf.txt lists its cases that do not apply.
 package interop

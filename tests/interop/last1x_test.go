@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -46,19 +47,18 @@ var last1x = []struct {
 // TestEVS runs corosync 1.4's programs for extended virtual synchrony and for its object database on our daemons, as they were built,
 // with their own libraries and with ours.
 func TestEVS(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "stdbuf", "timeout")
 	programs := programs1x(t, "evsverify", "evsbench", "testevs", "testconfdb", "corosync-objctl")
 	t.Run("theirs", func(t *testing.T) { runLast1x(t, programs, programs) })
 	t.Run("ours", func(t *testing.T) { runLast1x(t, programs, netns.BuildLibraries(t)+":"+programs) })
 }
 
-// TestSources1x compiles the same programs from their sources, with our headers and libraries. COROSYNC_1X_SOURCES is the directory of
+// TestSources1x compiles the same programs from their sources, with our headers and libraries. $COROSYNC_PEERS/corosync1-sources is the directory of
 // corosync 1.4's sources.
 func TestSources1x(t *testing.T) {
-	sources := os.Getenv("COROSYNC_1X_SOURCES")
-	if sources == "" {
-		t.Skip("skip: COROSYNC_1X_SOURCES is not set (directory of the sources of corosync 1.4)")
-	}
+	t.Parallel()
+	sources := harness.Peer(t, "corosync1-sources")
 	libraries, dir := netns.BuildLibraries(t), t.TempDir()
 	// What configure would write is not needed.
 	if err := os.WriteFile(filepath.Join(dir, "config.h"), []byte("#define _GNU_SOURCE\n"), 0o644); err != nil {
@@ -72,9 +72,7 @@ func TestSources1x(t *testing.T) {
 		if p.more != "" {
 			args = append(args, filepath.Join(sources, p.more))
 		}
-		if out, err := exec.Command("gcc", append(args, "-L"+libraries, "-Wl,-rpath-link,"+libraries, "-l"+p.library, "-lcorosync_common")...).CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", p.file, err, out)
-		}
+		harness.Run(t, append([]string{"gcc"}, append(args, "-L"+libraries, "-Wl,-rpath-link,"+libraries, "-l"+p.library, "-lcorosync_common")...)...)
 	}
 	runLast1x(t, dir, libraries)
 }
@@ -96,14 +94,13 @@ func newLast1x(t *testing.T) *netns.Cluster {
 // TestLast1xFunctions calls each function of libconfdb, libevs and libpload. With the libraries of 1.4, if there are any, the same program
 // prints the same.
 func TestLast1xFunctions(t *testing.T) {
+	t.Parallel()
 	libraries, program := netns.BuildLibraries(t), filepath.Join(t.TempDir(), "last1x")
-	if out, err := exec.Command("gcc", "-Wall", "-Wextra", "-Werror", "-I../../include", "-o", program, "testdata/last1x.c", "-L"+libraries, "-Wl,-rpath-link,"+libraries,
-		"-lconfdb", "-levs", "-lpload").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	harness.Run(t, "gcc", "-Wall", "-Wextra", "-Werror", "-I../../include", "-o", program, "testdata/last1x.c", "-L"+libraries, "-Wl,-rpath-link,"+libraries,
+		"-lconfdb", "-levs", "-lpload")
 	const golden = "testdata/last1x.golden"
 	want, err := os.ReadFile(golden)
-	if err != nil && os.Getenv("UPDATE_GOLDEN") == "" {
+	if err != nil && !*update {
 		t.Fatal(err)
 	}
 	c := newLast1x(t)
@@ -119,7 +116,7 @@ func TestLast1xFunctions(t *testing.T) {
 		return out + string(none)
 	}
 	ours := run(libraries)
-	if os.Getenv("UPDATE_GOLDEN") != "" {
+	if *update {
 		if err := os.WriteFile(golden, []byte(ours), 0o644); err != nil {
 			t.Fatal(err)
 		}

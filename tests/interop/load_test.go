@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -14,6 +14,7 @@ import (
 // small messages to ones that fill a request, while a member crashes and comes
 // back, and judges all groups.
 func TestFullLoad(t *testing.T) {
+	t.Parallel()
 	each(t, []mix{"c", "g", "cg", "gcc"}, func(t *testing.T, m mix) {
 		netns.SkipControl(t, m.daemons(t, 3)...)
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
@@ -56,6 +57,7 @@ func TestFullLoad(t *testing.T) {
 // under load, orderly and by dying, many times: each change is one place in the
 // order of messages.
 func TestComingAndGoing(t *testing.T) {
+	t.Parallel()
 	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
@@ -79,6 +81,7 @@ func TestComingAndGoing(t *testing.T) {
 // TestLoss drops datagrams at random on the way into node 2. Nothing may be
 // lost to the clients.
 func TestLoss(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "nft")
 	each(t, []mix{"c", "g", "cgg", "gcc"}, func(t *testing.T, m mix) {
 		netns.SkipControl(t, m.daemons(t, 3)...)
@@ -108,6 +111,7 @@ func TestLoss(t *testing.T) {
 // TestOneWay lets node 3 hear nobody while it is heard: the worst a switch can
 // do. The others must form a ring without it, and take it back.
 func TestOneWay(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "nft")
 	each(t, []mix{"c", "g", "cg", "gc"}, func(t *testing.T, m mix) {
 		t.Parallel()

@@ -1,13 +1,15 @@
-//go:build linux
+//go:build system || timing
 
 package interop
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -62,13 +64,11 @@ func each(t *testing.T, mixes []mix, f func(t *testing.T, m mix)) {
 // program returns one of corosync's own test programs.
 func program(t testing.TB, name string) string {
 	t.Helper()
-	dir := os.Getenv("COROSYNC_TEST_PROGRAMS")
-	if dir == "" {
-		t.Skip("skip: COROSYNC_TEST_PROGRAMS is not set (directory of corosync's own test programs)")
-	}
-	p := filepath.Join(dir, name)
-	if _, err := os.Stat(p); err != nil {
-		t.Skipf("skip: %v", err)
-	}
-	return p
+	return filepath.Join(harness.Peer(t, "corosync-tests", name), name)
 }
+
+var (
+	onlyCases    = flag.String("only", "", "regular expression for the cases of TestOpenSAF, such as msg.3.12")
+	ourLibraries = flag.Bool("libraries", false, "run upstream's test programs with our client libraries")
+	update       = flag.Bool("update", false, "rewrite the golden files")
+)

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -28,6 +28,7 @@ const busConf = `<busconfig><type>system</type><listen>unix:path=%s</listen><aut
 // TestNotifydPair runs Debian's corosync-notifyd and ours on one daemon, and
 // compares what they report by every way they have.
 func TestNotifydPair(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-notifyd", "dbus-daemon", "dbus-monitor", "corosync-cmapctl", "corosync-cpgtool")
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		opt := netns.Options{Nodes: 3, Transport: netns.UDPU, Daemons: m.daemons(t, 3)}
@@ -384,6 +385,7 @@ func (l *syslogListener) groups() [][]string {
 
 // TestNotifydAlone compares the ways the two programs start and end.
 func TestNotifydAlone(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-notifyd", "pgrep", "ps")
 	c := netns.New(t, netns.Options{Nodes: 1})
 	n := c.Node(1)
@@ -442,6 +444,7 @@ kill $p; for i in $(seq 100); do pgrep -x corosync-notify >/dev/null || break; s
 // TestBlackbox has both daemons write their flight recorder, and compares what
 // qb-blackbox and our corosync-blackbox print of it.
 func TestBlackbox(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "qb-blackbox", "corosync-blackbox")
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})

@@ -1,10 +1,11 @@
+//go:build system
+
 package interop
 
 import (
 	"bufio"
 	_ "embed"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -45,19 +47,14 @@ type opensafCase struct {
 	spared                 bool // runs, but is not judged
 }
 
-// TestOpenSAF runs the conformance tests of OpenSAF with our libraries. COROSYNC_OPENSAF_TESTS is a directory with its programs clm, ckpt,
-// evt, lck and msg, built by hand. COROSYNC_OPENSAF_CASES is a regular expression for names such as msg.3.12, to run a few.
-// COROSYNC_OPENSAF_LIBRARIES names other libraries, such as those of openais.
+// TestOpenSAF runs the conformance tests of OpenSAF with our libraries. $COROSYNC_PEERS/opensaf-tests is a directory with its programs clm, ckpt,
+// evt, lck and msg, built by hand. -only is a regular expression for names such as msg.3.12, to run a few.
+// COROSYNC_LIBRARIES names other libraries, such as those of openais.
 func TestOpenSAF(t *testing.T) {
-	dir := os.Getenv("COROSYNC_OPENSAF_TESTS")
-	if dir == "" {
-		t.Skip("skip: COROSYNC_OPENSAF_TESTS names no directory of OpenSAF's test programs")
-	}
-	only := regexp.MustCompile(os.Getenv("COROSYNC_OPENSAF_CASES"))
-	libraries := os.Getenv("COROSYNC_OPENSAF_LIBRARIES")
-	if libraries == "" {
-		libraries = netns.BuildLibraries(t)
-	}
+	t.Parallel()
+	dir := harness.Peer(t, "opensaf-tests")
+	only := regexp.MustCompile(*onlyCases)
+	libraries := netns.BuildLibraries(t)
 	reasons := parseReasons(t)
 	daemon := netns.Daemon{Name: "go", Path: filepath.Join(withRunner(t), "corosync")}
 	for _, x := range []struct{ nodes, clusters int }{{1, 12}, {3, 10}} {

@@ -1,13 +1,13 @@
-//go:build linux
+//go:build timing
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -22,9 +22,7 @@ const movedWithin = 3 * time.Second
 func TestPacemakerTakesOver(t *testing.T) {
 	needPacemaker(t)
 	netns.Need(t, "crm_attribute", "crm_resource")
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: it measures, and takes a machine for itself (COROSYNC_LONG_TESTS=1)")
-	}
+	harness.Admit(t)
 	for _, transport := range []string{netns.UDPU, netns.Knet} {
 		each(t, []mix{"ccg", "ggg"}, func(t *testing.T, m mix) {
 			p := pacemaker{netns.New(t, netns.Options{Nodes: 3, TokenMS: -1, Transport: transport, Daemons: m.daemons(t, 3)}), t, ""}

@@ -1,15 +1,16 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/inject"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -17,19 +18,17 @@ import (
 // One node loses half of its packets, or flaps, and is not fenced. The resources of the healthy nodes must never stop.
 // A stalled cluster stops nothing either, so Pacemaker must also start a new resource while the fault lasts.
 func TestPacemakerWithFaultyNode(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	harness.Require(t, harness.Long)
 	needPacemaker(t)
 	t.Parallel()
-	for nodes, fault := range map[int]faults.Fault{
-		3: {Kind: faults.Loss, Node: 3, Percent: 50},
-		4: {Kind: faults.Flap, Node: 1, Down: 6 * time.Second, Period: 8 * time.Second},
+	for nodes, f := range map[int]fault.Fault{
+		3: {Kind: fault.Loss, Node: 3, Percent: 50},
+		4: {Kind: fault.Flap, Node: 1, Down: 6 * time.Second, Period: 8 * time.Second},
 	} {
-		t.Run(string(fault.Kind), func(t *testing.T) {
+		t.Run(string(f.Kind), func(t *testing.T) {
 			t.Parallel()
 			pacemakerWithFaultyNode(t, faults.Scenario{Nodes: nodes, Transport: netns.Knet, Token: 3 * time.Second,
-				Duration: 2 * time.Minute, Faults: []faults.Fault{fault}})
+				Duration: 2 * time.Minute, Faults: []fault.Fault{f}})
 		})
 	}
 }

@@ -1,14 +1,14 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -21,9 +21,8 @@ import (
 // Pacemaker is in maintenance mode, and stopped on one node at a time. The resource is never stopped: the state that its agent has left
 // on the node stays the same file.
 func TestPacemakerKnet(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	needPacemaker(t)
 	netns.Need(t, "crm_attribute")
 	key := strings.Repeat("0123456789abcdef", 8)
@@ -64,12 +63,6 @@ func TestPacemakerKnet(t *testing.T) {
 	if now := p.started(on); now != first {
 		t.Errorf("dummy was started again on n%d: its state is %q, was %q", on, now, first)
 	}
-}
-
-// started is when the agent has started the resource on a node.
-func (p pacemaker) started(id int) string {
-	p.t.Helper()
-	return p.Node(id).Exec("stat", "-c", "%i %w %z", "/run/Dummy-dummy.state")
 }
 
 // stop ends Pacemaker on a node in order.

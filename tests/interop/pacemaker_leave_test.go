@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/tests/netns"
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // TestPacemakerLeaves is what an administrator does for maintenance, on three
@@ -24,13 +26,12 @@ import (
 // then the daemon beneath leaves in order, and both come back. At the end all
 // stop at the same time.
 func TestPacemakerLeaves(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "pacemakerd", "crm_mon", "cibadmin", "crm_attribute", "crm_node", "crm_resource", "corosync-cfgtool")
 	if os.Getuid() != 0 || !mapsAllUsers() {
 		t.Skip("skip: pacemaker needs the users root and hacluster, here is only one")
 	}
-	if _, err := os.Stat("/usr/lib/ocf/resource.d/pacemaker/Dummy"); err != nil {
-		t.Skip("skip: ocf:pacemaker:Dummy is not installed (Debian: pacemaker-resource-agents or resource-agents)")
-	}
+	harness.Require(t, "/usr/lib/ocf/resource.d/pacemaker/Dummy")
 	each(t, []mix{"c", "g", "cg", "gc"}, func(t *testing.T, m mix) {
 		netns.SkipControl(t, m.daemons(t, 3)...)
 		t.Parallel()

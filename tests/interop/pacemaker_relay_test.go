@@ -1,14 +1,14 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -18,9 +18,8 @@ const nullFencing = `<primitive id="fence" class="stonith" type="null"><instance
 
 // Pacemaker runs with fencing on four nodes while paths between them fail. The last row shows that it does fence without relays.
 func TestPacemakerOverRelays(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	needPacemaker(t)
 	netns.Need(t, "stonith_admin", "fence_legacy", "stonith")
 	for _, row := range []struct {

@@ -1,8 +1,9 @@
+//go:build system
+
 package interop
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -21,27 +23,18 @@ var safServices = []string{"clm", "ckpt", "evt", "lck", "msg", "tmr"}
 
 // withRunner returns a directory with the daemon, and beside it the program that runs services of 1.x.
 func withRunner(t *testing.T) string {
-	dir := t.TempDir()
-	for _, pkg := range []string{"daemon/cmd/corosync", "libcorosync-go/cmd/corosync-plugin"} {
-		if err := os.Link(netns.BuildGo(t, pkg), filepath.Join(dir, filepath.Base(pkg))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return dir
+	return filepath.Dir(harness.DaemonWithServices(t))
 }
 
 // openais is the installation of openais 1.1.4.
 func openais(t *testing.T) string {
-	prefix := os.Getenv("COROSYNC_OPENAIS")
-	if prefix == "" {
-		t.Skip("skip: COROSYNC_OPENAIS names no installation of openais 1.1.4")
-	}
+	prefix := harness.Peer(t, "openais")
 	return prefix
 }
 
 // openaisPrograms runs openais' own test programs with its own libraries, or those of a directory as far as it has them.
 func openaisPrograms(t *testing.T, n *netns.Node, ours string, programs ...string) {
-	tests, libraries := os.Getenv("COROSYNC_OPENAIS_TESTS"), ours+":"+filepath.Join(openais(t), "lib")
+	tests, libraries := harness.Peer(t, "openais-tests"), ours+":"+filepath.Join(openais(t), "lib")
 	ends := map[string]string{
 		"testclm": "Finalize  result is 1 (should be 1)", "testckpt": "PASSED: Finalize checkpoint", "testlck": "saLckFinalize 1 (should be 1)",
 		"testmsg": "Finalize result is 1 (should be 1)", "testevt": "Done", "testtmr": "data=0xdecafbad",
@@ -66,6 +59,7 @@ func openaisPrograms(t *testing.T, n *netns.Node, ours string, programs ...strin
 
 // TestNativeServices runs the same programs on the services that corosync-plugin has in itself.
 func TestNativeServices(t *testing.T) {
+	t.Parallel()
 	openais(t)
 	daemon := netns.Daemon{Name: "go", Path: filepath.Join(withRunner(t), "corosync")}
 	cfgtool := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
@@ -75,7 +69,7 @@ func TestNativeServices(t *testing.T) {
 			c.Start()
 			c.WaitRing(formTimeout)
 			programs := []string{"testclm", "testckpt", "testlck", "testmsg", "testevt"}
-			if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+			if harness.Has(harness.Long) {
 				programs = append(programs, "testtmr") // takes 80 s
 			}
 			for _, program := range programs {
@@ -96,6 +90,7 @@ func TestNativeServices(t *testing.T) {
 // TestSAForumFunctions calls each function of our libraries of the SA Forum. With the libraries of openais, if there are any, the same
 // program prints the same.
 func TestSAForumFunctions(t *testing.T) {
+	t.Parallel()
 	libraries, dir := netns.BuildLibraries(t), t.TempDir()
 	c := netns.New(t, netns.Options{Nodes: 1, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(withRunner(t), "corosync")}})
 	c.Start()
@@ -106,10 +101,8 @@ func TestSAForumFunctions(t *testing.T) {
 	for name, newer := range map[string]string{"saforum": "0", "saforum_newer": "1"} {
 		program := filepath.Join(dir, name)
 		// Optimised, the first program does not have the functions that it never calls: openais lacks them.
-		if out, err := exec.Command("gcc", "-O1", "-Wall", "-Wextra", "-Werror", "-DNEWER="+newer, "-I../../include", "-o", program, "testdata/saforum.c",
-			"-L"+libraries, "-Wl,-rpath-link,"+libraries, "-lSaClm", "-lSaCkpt", "-lSaEvt", "-lSaLck", "-lSaMsg", "-lSaTmr").CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
+		harness.Run(t, "gcc", "-O1", "-Wall", "-Wextra", "-Werror", "-DNEWER="+newer, "-I../../include", "-o", program, "testdata/saforum.c",
+			"-L"+libraries, "-Wl,-rpath-link,"+libraries, "-lSaClm", "-lSaCkpt", "-lSaEvt", "-lSaLck", "-lSaMsg", "-lSaTmr")
 		run := func(libraries string) string {
 			out, err := c.Node(1).TryTimeout(time.Minute, "", "env", "LD_LIBRARY_PATH="+libraries, program)
 			if err != nil {
@@ -118,7 +111,7 @@ func TestSAForumFunctions(t *testing.T) {
 			return out
 		}
 		golden, ours := "testdata/"+name+".golden", run(libraries)
-		if os.Getenv("UPDATE_GOLDEN") != "" {
+		if *update {
 			if err := os.WriteFile(golden, []byte(ours), 0o644); err != nil {
 				t.Fatal(err)
 			}
@@ -141,9 +134,10 @@ func TestSAForumFunctions(t *testing.T) {
 }
 
 // TestPlugins runs the plug-ins of openais 1.1.4 beside our daemons, as they were compiled, and openais' own test
-// programs with its own libraries on them. COROSYNC_OPENAIS is a prefix with openais and corosync 1.4, built by hand,
-// and COROSYNC_OPENAIS_TESTS the directory of the test programs.
+// programs with its own libraries on them. $COROSYNC_PEERS/openais is a prefix with openais and corosync 1.4, built by hand,
+// and $COROSYNC_PEERS/openais-tests the directory of the test programs.
 func TestPlugins(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "pkill")
 	prefix := openais(t)
 	dir := withRunner(t)

@@ -1,33 +1,23 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // programs1x returns the directory that has the libraries, test programs and tools of corosync 1.4.
 func programs1x(t testing.TB, names ...string) string {
 	t.Helper()
-	dir := os.Getenv("COROSYNC_1X_PROGRAMS")
-	if dir == "" {
-		t.Skip("skip: COROSYNC_1X_PROGRAMS is not set (directory of the libraries and programs of corosync 1.4)")
-	}
-	for _, n := range append(names, "libcoroipcc.so.4") {
-		if _, err := os.Stat(filepath.Join(dir, n)); err != nil {
-			t.Skipf("skip: %v", err)
-		}
-	}
-	return dir
+	return harness.Peer(t, "corosync1", append(names, "libcoroipcc.so.4")...)
 }
 
 // cases1x are programs of 1.4 with what they must print on a ring of two, as they would on a daemon of their own time. Code
@@ -61,6 +51,7 @@ var cases1x = []struct {
 
 // TestPrograms1x runs programs of corosync 1.4, with their own libraries, on our daemon.
 func TestPrograms1x(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "stdbuf", "timeout")
 	dir := programs1x(t)
 	c := netns.New(t, netns.Options{Nodes: 2, Daemons: mix("g").daemons(t, 2)})
@@ -93,6 +84,7 @@ func TestPrograms1x(t *testing.T) {
 // TestVerify1xInMixedRing lets cpgverify check the messages of both generations of libraries, on one node and on a C node. It is
 // the program of 3.1 each time, as that of 1.4 has another hash.
 func TestVerify1xInMixedRing(t *testing.T) {
+	t.Parallel()
 	old, bin := programs1x(t, "libcpg.so.4"), program(t, "cpgverify")
 	c := netns.New(t, netns.Options{Nodes: 2, Daemons: mix("gc").daemons(t, 2)})
 	c.UpAndFormed(formTimeout)
@@ -117,6 +109,7 @@ func TestVerify1xInMixedRing(t *testing.T) {
 // TestMixedGenerations puts clients with 1.4's library and clients with 3.1's into one group, on one node and on three of
 // which one is a C daemon, lets them send while members die, nodes crash and the network splits, and judges what they saw.
 func TestMixedGenerations(t *testing.T) {
+	t.Parallel()
 	dir := programs1x(t, "libcpg.so.4")
 	old := netns.Load{Size: "64:20000", Window: 20, Again: true, Via: []string{"env", "LD_LIBRARY_PATH=" + dir}}
 	large := netns.Load{Size: "100000:300000", Window: 2, Again: true, Via: old.Via}
@@ -170,6 +163,7 @@ func TestMixedGenerations(t *testing.T) {
 
 // TestToolsOverBoth runs our tools over both protocols on our daemon: they print the same.
 func TestToolsOverBoth(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool")
 	c := netns.New(t, netns.Options{Nodes: 2, Daemons: mix("g").daemons(t, 2)})
 	c.UpAndFormed(formTimeout)

@@ -1,16 +1,16 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -60,23 +60,15 @@ var programNoise = []struct {
 	{regexp.MustCompile(`\d+\.\d{3} (ms|seconds)`), "TIME $1"},
 }
 
-// withLibraries puts the client libraries that COROSYNC_TEST_LIBRARIES names in
+// withLibraries puts, with -libraries, our client libraries in
 // place of the distribution's, for a program that is to show that they are as
 // good. Without it the programs have the distribution's on both sides.
 func withLibraries(t *testing.T, argv ...string) []string {
 	t.Helper()
-	dir := os.Getenv("COROSYNC_TEST_LIBRARIES")
-	if dir == "" {
+	if !*ourLibraries {
 		return argv
 	}
-	dir, err := filepath.Abs(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(filepath.Join(dir, "libcpg.so.4")); err != nil {
-		t.Fatalf("COROSYNC_TEST_LIBRARIES: %v", err)
-	}
-	return append([]string{"env", "LD_LIBRARY_PATH=" + dir}, argv...)
+	return with(netns.BuildLibraries(t), argv...)
 }
 
 func quiet(s string) string {
@@ -90,6 +82,7 @@ func quiet(s string) string {
 // ring of C daemons and compares; first on two rings of C daemons. The first ring
 // is always used through the distribution's libraries.
 func TestOwnPrograms(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "stdbuf", "timeout")
 	dir := filepath.Dir(program(t, "testcpg2"))
 	for _, m := range []mix{"c", "g"} {
@@ -144,6 +137,7 @@ func lastLines(s string, n int) string {
 // TestVerifyInMixedRing lets corosync's cpgverify send on every node of every
 // mix; each checks a hash of all messages of all nodes.
 func TestVerifyInMixedRing(t *testing.T) {
+	t.Parallel()
 	bin := program(t, "cpgverify")
 	each(t, []mix{"c", "g", "cgc", "gcg"}, func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
@@ -168,10 +162,9 @@ func TestVerifyInMixedRing(t *testing.T) {
 
 // TestSAM runs testsam, which checks recovery of processes for minutes.
 func TestSAM(t *testing.T) {
+	t.Parallel()
 	bin := program(t, "testsam")
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	harness.Require(t, harness.Long)
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		t.Parallel()
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})

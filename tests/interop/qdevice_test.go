@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -31,6 +31,7 @@ const deviceText = `	device {
 //	         |
 //	   n3: corosync-qnetd, no corosync
 func TestQdevice(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-qdevice", "corosync-qnetd")
 	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
 		t.Parallel()

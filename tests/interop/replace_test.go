@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system || timing
 
 package interop
 
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -18,12 +19,13 @@ import (
 var usual = regexp.MustCompile(`\((cib_process_ping|throttle_\w+|pcmk__procfs_pid_of)\)`)
 
 // TestReplaceUnderPacemaker replaces each daemon while Pacemaker runs a resource on it and every node sends, on two encrypted links.
-// Pacemaker writes no line in its log. With COROSYNC_LONG_TESTS=1 each is replaced a hundred times, and the pauses are measured that
+// Pacemaker writes no line in its log. With -tags timing each is replaced a hundred times, and the pauses are measured that
 // clients see.
 func TestReplaceUnderPacemaker(t *testing.T) {
+	t.Parallel()
 	needPacemaker(t)
 	netns.Need(t, "crm_attribute")
-	rounds, measure := 2, os.Getenv("COROSYNC_LONG_TESTS") != ""
+	rounds, measure := 2, harness.Has(harness.Timing)
 	if measure {
 		rounds = 100
 	}

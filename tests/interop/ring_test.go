@@ -1,15 +1,15 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -17,10 +17,8 @@ import (
 // crash, partition, pause and the death of all, each node in each role, and
 // judges the recorded histories.
 func TestMixedRing(t *testing.T) {
+	t.Parallel()
 	mixes := []mix{"c", "ccg", "gcc", "cgg", "ggc", "gcg", "cgc"}
-	if testing.Short() {
-		mixes = []mix{"c", "ccg", "gcg"}
-	}
 	each(t, mixes, func(t *testing.T, m mix) {
 		netns.SkipControl(t, m.daemons(t, 3)...)
 		t.Parallel()
@@ -31,6 +29,7 @@ func TestMixedRing(t *testing.T) {
 
 // TestMixedTransports: the two orders of two nodes on the other transports and addresses.
 func TestMixedTransports(t *testing.T) {
+	t.Parallel()
 	kv := func(k, v string) netns.KV { return netns.KV{Key: k, Value: v} }
 	for _, tr := range []struct {
 		name string
@@ -67,6 +66,7 @@ func TestMixedTransports(t *testing.T) {
 // what an administrator does, while clients on all nodes send. Only the clients
 // of the node in work notice anything.
 func TestRollingUpgrade(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool")
 	kinds := map[string]func() netns.Daemon{
 		"c": netns.CDaemon,
@@ -108,10 +108,11 @@ func TestRollingUpgrade(t *testing.T) {
 // TestManyNodes forms large rings, lets every fourth node send, kills five nodes
 // at once and takes them back.
 func TestManyNodes(t *testing.T) {
+	t.Parallel()
 	for _, nodes := range []int{16, 32} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
-			if nodes > 16 && os.Getenv("COROSYNC_LONG_TESTS") == "" {
-				t.Skip("skip: a large cluster; COROSYNC_LONG_TESTS=1 runs it")
+			if nodes > 16 {
+				harness.Require(t, harness.Long)
 			}
 			each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
 				netns.SkipControl(t, m.daemons(t, nodes)...)

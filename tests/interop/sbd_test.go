@@ -1,11 +1,10 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -44,18 +44,6 @@ const quickCIB = `<cib crm_feature_set="3.0.14" validate-with="pacemaker-3.0" ep
 </cluster_property_set></crm_config><nodes/><resources>` + dummyXML + `</resources><constraints>
 <rsc_location id="home" rsc="dummy" node="n1" score="INFINITY"/></constraints></configuration><status/></cib>`
 
-// needPacemaker skips where Pacemaker cannot run.
-func needPacemaker(t *testing.T) {
-	t.Helper()
-	netns.Need(t, "pacemakerd", "crm_mon", "cibadmin")
-	if os.Getuid() != 0 || !mapsAllUsers() {
-		t.Skip("skip: pacemaker needs the users root and hacluster, here is only one")
-	}
-	if _, err := os.Stat("/usr/lib/ocf/resource.d/pacemaker/Dummy"); err != nil {
-		t.Skip("skip: ocf:pacemaker:Dummy is not installed (Debian: pacemaker-resource-agents or resource-agents)")
-	}
-}
-
 // writeCIB gives a node its configuration before Pacemaker starts there.
 func (p pacemaker) writeCIB(id int, text string) {
 	p.t.Helper()
@@ -79,9 +67,7 @@ func compile(t *testing.T, src string) string {
 	t.Helper()
 	netns.Need(t, "gcc")
 	out := filepath.Join(t.TempDir(), "standin.so")
-	if msg, err := exec.Command("gcc", "-O1", "-Wall", "-Wextra", "-shared", "-fPIC", "-o", out, src, "-ldl").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, msg)
-	}
+	harness.Run(t, "gcc", "-O1", "-Wall", "-Wextra", "-shared", "-fPIC", "-o", out, src, "-ldl")
 	return out
 }
 
@@ -232,6 +218,7 @@ func (w *watchdog) checkProcesses(m mix) {
 //
 // sbd forks its watchers with memory locked and real-time priority, and they open cmap, cpg and votequorum.
 func TestSBD(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "sbd", "setpriv", "corosync-quorumtool")
 	needPacemaker(t)
 	libs, preload := netns.BuildLibraries(t), compile(t, "testdata/watchdog/standin.c")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -21,6 +21,7 @@ import (
 // Neither its daemon nor any other client may wait for it; when it goes on it
 // sees everything, in order, or is told that it is disconnected.
 func TestSlowClient(t *testing.T) {
+	t.Parallel()
 	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
 		t.Parallel()
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
@@ -42,6 +43,7 @@ func TestSlowClient(t *testing.T) {
 // TestManyConnections opens and closes connections to every service many
 // times, in order and by dying, and looks at what the daemon has kept of them.
 func TestManyConnections(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "corosync-cmapctl", "corosync-cfgtool", "corosync-cpgtool")
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})
@@ -93,6 +95,7 @@ func TestManyConnections(t *testing.T) {
 // TestReadiness listens in systemd's place: the unit is Type=notify, and what
 // comes after it expects a daemon that answers.
 func TestReadiness(t *testing.T) {
+	t.Parallel()
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})
 		n := c.Node(1)
@@ -128,6 +131,7 @@ var notifydNoise = regexp.MustCompile(`0x[0-9a-f]+\.\d+\.`)
 // TestNotifyd runs the distribution's corosync-notifyd, which follows cmap keys,
 // quorum and connections, through the death and return of a node.
 func TestNotifyd(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-notifyd", "stdbuf")
 	outputs := map[mix][]string{}
 	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -37,6 +37,7 @@ var shellNoise = regexp.MustCompile(`(?m)^(\s*\* )?(Date:|Last updated:|Last cha
 // TestShells: crm, pcs and Pacemaker's tools on three of our nodes, with our libraries beneath Pacemaker, say with Debian's libraries and
 // with ours what they say on the C daemon with Debian's everywhere.
 func TestShells(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "crm", "pcs", "crm_node", "corosync-quorumtool")
 	needPacemaker(t)
 	libs := netns.BuildLibraries(t)

@@ -1,16 +1,16 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -41,9 +41,7 @@ var shippedFiles = []shipped{
 		for _, n := range c.Nodes {
 			args = append(args, n.Name, "addr="+n.IP(0), "addr="+n.IP(1))
 		}
-		if out, err := exec.Command("pcs", args...).CombinedOutput(); err != nil {
-			t.Fatalf("pcs %v: %v\n%s", args, err, out)
-		}
+		harness.Run(t, append([]string{"pcs"}, args...)...)
 		return read(t, file)
 	}},
 	// With two links crmsh of Debian 12 leaves out the names of the nodes, which C refuses, too.
@@ -58,9 +56,7 @@ corosync.conf = lambda: %q
 corosync.create_configuration(ringXaddr=[%q], transport="knet")
 `, file, c.Node(1).IP(0))
 		// Debian's modules belong to Debian's interpreter.
-		if out, err := exec.Command("/usr/bin/python3", "-c", script).CombinedOutput(); err != nil {
-			t.Fatalf("crmsh: %v\n%s", err, out)
-		}
+		harness.Run(t, "/usr/bin/python3", "-c", script)
 		return read(t, file)
 	}},
 	// What corosync.conf(5) of 3.1 tells to write for a third node.
@@ -87,6 +83,7 @@ func read(t *testing.T, file string) string {
 // TestShippedConfigurations: the files that packages and cluster managers write start our daemon as they are, and all nodes
 // that they name form one ring.
 func TestShippedConfigurations(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool")
 	for _, s := range shippedFiles {
 		t.Run(s.name, func(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -15,6 +15,7 @@ import (
 // TestStateFilesOfReleases starts this tree on the ring id, ev_tracking and blackbox files that each release wrote, and then the
 // release on the files that this tree wrote.
 func TestStateFilesOfReleases(t *testing.T) {
+	t.Parallel()
 	for _, commit := range release.All() {
 		t.Run(commit, func(t *testing.T) {
 			const blackboxTool = "libcorosync-go/cmd/corosync-blackbox"

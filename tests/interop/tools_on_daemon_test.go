@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -123,6 +123,7 @@ func steady(s string) string {
 // and on a ring of C daemons, command by command; first on two rings of C
 // daemons, which shows that nothing else differs.
 func TestToolsOnDaemon(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "corosync-cfgtool", "corosync-cmapctl", "corosync-cpgtool")
 	for _, m := range []mix{"c", "g"} {
 		for _, tr := range []string{netns.UDPU, netns.Knet} {
@@ -212,6 +213,7 @@ func diff(want, got string) string {
 
 // TestDiff keeps the comparison honest.
 func TestDiff(t *testing.T) {
+	t.Parallel()
 	if d := diff("a\nb\n", "a\nb\n"); d != "" {
 		t.Errorf("equal texts differ: %s", d)
 	}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -416,12 +416,14 @@ var changeLines = []line{
 }
 
 func TestToolOptions(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{})
 	c.compare(lines(optionLines))
 	c.compare(lines(noDaemonLines))
 }
 
 func TestToolsKnet(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{Nodes: 3, Links: 2, Transport: netns.Knet})
 	// If only some addresses resolve, as with nss-myhostname, upstream's quorumtool prints the previous node's name for the others.
 	for _, n := range c.Nodes {
@@ -454,6 +456,7 @@ func (c comparison) waitLinks(state string) {
 }
 
 func TestToolsUDPU(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{Nodes: 3})
 	c.Start()
 	c.WaitRing(formTimeout)
@@ -467,6 +470,7 @@ func TestToolsUDPU(t *testing.T) {
 }
 
 func TestToolsWithoutProvider(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{Quorum: []netns.KV{{Key: "provider", Value: ""}}})
 	conf := strings.ReplaceAll(c.Opt.Conf(), "\tprovider: \n", "")
 	if err := c.Node(1).WriteConf(conf); err != nil {
@@ -493,6 +497,7 @@ func TestToolsWithoutProvider(t *testing.T) {
 }
 
 func TestToolsQdevice(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{
 		Nodes:      2,
 		QuorumText: qdeviceConf,
@@ -518,6 +523,7 @@ func TestToolsQdevice(t *testing.T) {
 
 // TestToolsShutdown stops one daemon with each set of tools.
 func TestToolsShutdown(t *testing.T) {
+	t.Parallel()
 	c := newComparison(t, netns.Options{})
 	var results []toolRun
 	for _, path := range []string{debianPath, c.path} {

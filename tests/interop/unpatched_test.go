@@ -1,19 +1,18 @@
-//go:build linux
+//go:build system
 
 package interop
 
 import (
-	"os"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // The real clients work with the libraries that an unknown Go release or architecture gets.
 func TestUnpatchedRuntime(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	needPacemaker(t)
 	netns.Need(t, "crm_attribute", "crm_standby", "sbd", "setpriv", "corosync-quorumtool")
 	reference, fallback := consumerSide{"g", ""}, consumerSide{"g", netns.BuildLibrariesWith(t, "RUNTIME=unpatched")}

@@ -1,14 +1,14 @@
-//go:build linux
+//go:build timing
 
 package interop
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
 )
@@ -16,9 +16,7 @@ import (
 // The release holds an idle token for longer than silence_timeout, sends no heartbeats and cannot relay. It is the
 // representative of a ring that also has a C node, and is upgraded and rolled back there.
 func TestSilenceTimeoutBesideRelease(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: it depends on timing; COROSYNC_LONG_TESTS=1 runs it")
-	}
+	harness.Admit(t)
 	netns.Need(t, "corosync", "corosync-quorumtool")
 	released := func(pkg string) string { return release.Program(t, release.Second, pkg) }
 	current := func(pkg string) string { return netns.BuildGo(t, pkg) }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -14,47 +14,13 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-var (
-	upgradedPrograms = []string{
-		"daemon/cmd/corosync", "libcorosync-go/cmd/corosync-cfgtool", "libcorosync-go/cmd/corosync-plugin", "libcorosync-go/component/example/kv",
-	}
-	upgradedServices = []string{"clm", "ckpt", "evt", "lck", "msg", "tmr"}
-)
-
 // listExecutables omits the first process of the daemon, which only stays behind for a supervisor.
 const listExecutables = `for p in /proc/[0-9]*; do grep -qx corosync-parent $p/comm || readlink $p/exe; done`
-
-// installPrograms replaces the programs in dir the way a package manager does: by renaming new files over them.
-func installPrograms(t *testing.T, dir string, build func(pkg string) string) {
-	t.Helper()
-	for _, pkg := range upgradedPrograms {
-		path := filepath.Join(dir, filepath.Base(pkg))
-		writeProgram(t, path+".new", readProgram(t, build(pkg)))
-		if err := os.Rename(path+".new", path); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func readProgram(t *testing.T, path string) []byte {
-	t.Helper()
-	program, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return program
-}
-
-func writeProgram(t *testing.T, path string, program []byte) {
-	t.Helper()
-	if err := os.WriteFile(path, program, 0o755); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // printsAgain waits until a client has printed each text once more.
 func printsAgain(c *netns.Cluster, p *netns.Proc, texts ...string) {
@@ -81,6 +47,7 @@ func printsTimes(c *netns.Cluster, p *netns.Proc, text string, times int) {
 //	n1, n2: corosync, corosync-qdevice, services, clients
 //	n3:     corosync-qnetd
 func TestUpgradeFromRelease(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "corosync-qdevice", "corosync-qnetd")
 	if mappings, _ := filepath.Glob("/proc/self/map_files/*"); len(mappings) > 0 {
 		if _, err := os.Stat(mappings[0]); err != nil {
@@ -91,7 +58,7 @@ func TestUpgradeFromRelease(t *testing.T) {
 		{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 128)},
 	}
 	rings := []netns.Options{{Transport: netns.Knet, Links: 2, Totem: encrypted}, {Transport: netns.UDPU}, {Transport: netns.UDP}}
-	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
+	long := harness.Has(harness.Long)
 	for _, commit := range release.LiveUpgradable() {
 		for _, opt := range rings {
 			libraries := commit
@@ -222,6 +189,7 @@ func haveVotes(want string, nodes ...*netns.Node) error {
 // TestUpgradeRefused offers a running daemon successors with a different format. They are this tree's daemon with one name changed in
 // the executable, so they fail halfway through a real restore, holding the sockets and the clients' memory.
 func TestUpgradeRefused(t *testing.T) {
+	t.Parallel()
 	daemon, cfgtool := netns.GoDaemon(t), netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	libraries := netns.BuildLibraries(t)
 	c := netns.New(t, netns.Options{Nodes: 2, Transport: netns.Knet, TokenMS: 3000, Daemon: daemon})

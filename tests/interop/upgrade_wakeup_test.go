@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package interop
 
@@ -13,6 +13,7 @@ import (
 
 // A request that a coroipc client sends during a refused upgrade gets its response, even if the new process took the wake-up.
 func TestUpgradeRefusedAfterWakeUp(t *testing.T) {
+	t.Parallel()
 	cfgtool, libraries := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), netns.BuildLibraries(t)
 	successor := filepath.Join(t.TempDir(), "successor-consumes wake-ups")
 	if err := os.Link(netns.BuildGo(t, "tests/netns/testdata/successor"), successor); err != nil {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -13,6 +13,7 @@ import (
 
 // Node 1 has its address on two ports, as in a switchless mesh. The port that does not lead to node 2 goes down.
 func TestAddressOnTwoPorts(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{Knet, UDPU, UDP} {
 		t.Run(transport, func(t *testing.T) {
 			c := newAddressLab(t, Options{Nodes: 2, Links: 2, Transport: transport})
@@ -36,6 +37,7 @@ func TestAddressOnTwoPorts(t *testing.T) {
 
 // The address of node 1 is not on the interface that carries its traffic.
 func TestAddressBehindAnotherInterface(t *testing.T) {
+	t.Parallel()
 	const v4, v6 = "10.200.0.1/32", "fd00:200::1/128"
 	loopback := func(c addressLab, n *Node, cidr string) { c.assign(n, "lo", cidr) }
 	down := func(c addressLab, n *Node, cidr string) {
@@ -90,6 +92,7 @@ func TestAddressBehindAnotherInterface(t *testing.T) {
 
 // While the nodelist address is missing, the daemon leaves a floating IP of the same subnet alone.
 func TestAddressMissing(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{Knet, UDPU, UDP} {
 		t.Run(transport, func(t *testing.T) {
 			c := newAddressLab(t, Options{Nodes: 2, Transport: transport})
@@ -116,6 +119,7 @@ func TestAddressMissing(t *testing.T) {
 }
 
 func TestAddressFromBindnetaddr(t *testing.T) {
+	t.Parallel()
 	for transport, network := range map[string]string{Knet: "10.77.0.0", UDPU: "10.77.0.0", UDP: "10.77.5.5"} {
 		t.Run(transport, func(t *testing.T) {
 			c := newAddressLab(t, Options{
@@ -156,6 +160,7 @@ func (c addressLab) zones(suffixes ...string) {
 }
 
 func TestAddressZone(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{UDPU, UDP} {
 		t.Run(transport, func(t *testing.T) {
 			c := linkLocalLab(t, Options{Transport: transport})

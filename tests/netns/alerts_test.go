@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -12,14 +12,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Each shipped alert fires in Prometheus when its fault is staged, and none during a rolling restart. The rules run twelve
 // times faster than shipped, so their durations keep their proportions.
 func TestAlerts(t *testing.T) {
-	if incidentRounds() == 1 {
-		t.Skip("skip: takes ten minutes; set COROSYNC_LONG_TESTS=1")
-	}
+	harness.Require(t, harness.Long)
 	Need(t, "prometheus", "promtool", "corosync-qdevice", "corosync-qnetd")
 	t.Parallel()
 	daemon, installed := GoDaemon(t), t.TempDir()
@@ -50,7 +50,7 @@ func TestAlerts(t *testing.T) {
 	}
 	l.clears(n1, "qdevice-down")
 
-	shipped, err := os.ReadFile(filepath.Join(moduleRoot(t), "packaging/monitoring/alerts.yml"))
+	shipped, err := os.ReadFile(filepath.Join(harness.Top, "packaging/monitoring/alerts.yml"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build timing
 
 package netns
 
@@ -8,12 +8,14 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // The network stops carrying large packets for a moment, as while a route changes. The token is small, and still comes round. The
 // others must not lose the node sooner than C does, nor within a second.
 func TestLargePacketsStopForAMoment(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	var out strings.Builder
 	table := tabwriter.NewWriter(&out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "TRANSPORT\tNO LARGE PACKETS FOR\tC\tOURS")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -121,6 +121,7 @@ func forgotten(log string, now time.Time) (out []forgetting) {
 
 // TestForgotten reads what a C daemon logged when its client missed 428 messages of node 1 (seed 10002), and a usual one.
 func TestForgotten(t *testing.T) {
+	t.Parallel()
 	const log = `Nov 28 23:27:26.978 [15] n4 corosync notice  [QUORUM] Sync members[5]: 1 2 3 4 5
 Nov 28 23:27:26.978 [15] n4 corosync notice  [QUORUM] Sync joined[4]: 1 2 3 5
 Nov 28 23:27:26.982 [15] n4 corosync notice  [MAIN  ] Completed service synchronization, ready to provide service.

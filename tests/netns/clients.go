@@ -3,13 +3,15 @@
 package netns
 
 import (
-	"errors"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // The harness prefers the distribution's tools and client libraries, because they are independent of the code under test.
@@ -26,9 +28,7 @@ func ProvideTools(names ...string) error {
 		if err != nil {
 			return err
 		}
-		dir := filepath.Dir(path)
-		err = errors.Join(os.Chmod(filepath.Dir(dir), 0o755), os.Chmod(dir, 0o755), os.Setenv("PATH", os.Getenv("PATH")+":"+dir))
-		if err != nil {
+		if err := os.Setenv("PATH", os.Getenv("PATH")+":"+filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
@@ -46,10 +46,10 @@ func (c *Cluster) tool(name string) string {
 	return BuildGo(c.t, "libcorosync-go/cmd/"+name)
 }
 
-// buildClient compiles a C client from this package's testdata, once per test binary.
+// buildClient compiles a C client from this package's testdata.
 func buildClient(t testing.TB, file string, libs ...string) string {
 	t.Helper()
-	root := moduleRoot(t)
+	root := harness.Top
 	src := filepath.Join(root, "tests/netns/testdata", file)
 	if !slices.ContainsFunc(libs, func(lib string) bool { return !exists("/usr/include/corosync/" + lib + ".h") }) {
 		return BuildC(t, src, libs...)
@@ -63,19 +63,15 @@ func buildClient(t testing.TB, file string, libs ...string) string {
 func compileC(t testing.TB, src string, flags, libs []string) string {
 	t.Helper()
 	Need(t, "gcc")
-	path, err := buildOnce("c "+src, func(dir string) (string, error) {
-		out := filepath.Join(dir, filepath.Base(src)+".bin")
-		args := append([]string{"-O1", "-g", "-Wall", "-o", out, src}, flags...)
-		for _, lib := range libs {
-			args = append(args, "-l"+lib)
-		}
-		if msg, err := exec.Command("gcc", args...).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("gcc %v: %w\n%s", args, err, msg)
-		}
-		return out, nil
-	})
-	if err != nil {
-		t.Fatal(err)
+	src, err := filepath.Abs(src)
+	harness.Must(t, err)
+	text, err := os.ReadFile(src)
+	harness.Must(t, err)
+	name := "/" + filepath.Base(src) + ".bin"
+	// The digest is part of the command because src may be outside the tree.
+	args := append([]string{"gcc", "-O1", "-g", "-Wall", fmt.Sprintf("-frandom-seed=%x", sha256.Sum256(text)), "-o", harness.Out + name, src}, flags...)
+	for _, lib := range libs {
+		args = append(args, "-l"+lib)
 	}
-	return path
+	return harness.Build(t, args...) + name
 }

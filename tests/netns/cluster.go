@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Cluster is a set of nodes on one or more networks.
@@ -30,18 +31,13 @@ type Cluster struct {
 // named in the test's output.
 func New(t testing.TB, opt Options) *Cluster {
 	t.Helper()
-	if ok, why := Supported(); !ok {
-		t.Skip("skip: " + why)
-	}
+	harness.Require(t, harness.Namespaces)
 	opt.Fill()
 	for i := range opt.Nodes {
-		d := opt.DaemonOf(i + 1)
-		if _, err := os.Stat(d.Path); err != nil {
-			t.Skipf("skip: daemon %q: %v", d.Name, err)
-		}
-		if why := lacks(d, opt); why != "" {
-			t.Skip("skip: " + why)
-		}
+		harness.Require(t, opt.DaemonOf(i+1).Path)
+	}
+	if testing.Testing() { // the demo is no test
+		harness.Admit(t)
 	}
 	hosts, err := lab.New(opt)
 	if err != nil {
@@ -91,16 +87,7 @@ func (c *Cluster) close() {
 // saveLogs copies what the nodes left behind to COROSYNC_TEST_ARTIFACTS, or to a
 // new temporary directory, and prints the end of each log.
 func (c *Cluster) saveLogs() {
-	base := os.Getenv("COROSYNC_TEST_ARTIFACTS")
-	if base != "" {
-		_ = os.MkdirAll(base, 0o755) // MkdirTemp reports what matters
-	}
-	dst, err := os.MkdirTemp(base, "netns-failed-")
-	if err != nil {
-		c.t.Logf("logs not saved: %v", err)
-		return
-	}
-	c.t.Logf("logs of %s saved in %s", c.t.Name(), dst)
+	dst := harness.LogDir(c.t)
 	for _, n := range c.Nodes {
 		out := filepath.Join(dst, n.Name)
 		for _, sub := range []string{"log", "etc", "rec"} {

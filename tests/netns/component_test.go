@@ -1,26 +1,25 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
 import (
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // A key-value store of the documentation runs beside the daemons: its nodes have the same values, a new
 // version goes on with them, a crash costs its clients an error and nothing else.
 func TestComponent(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool")
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
-	kv, kv2 := BuildGo(t, "libcorosync-go/component/example/kv"), filepath.Join(t.TempDir(), "kv2")
-	build := exec.Command("go", "build", "-ldflags", "-X main.version=2", "-o", kv2, "./libcorosync-go/component/example/kv")
-	build.Dir = moduleRoot(t)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	const example = "libcorosync-go/component/example/kv"
+	kv, kv2 := BuildGo(t, example), filepath.Join(t.TempDir(), "kv2")
+	harness.Run(t, "cp", harness.Program(t, example, "-ldflags=-X main.version=2"), kv2)
 	c := New(t, Options{Nodes: 3, Daemon: GoDaemon(t)})
 	c.Start()
 	c.WaitRing(patience)
@@ -123,6 +122,7 @@ func TestComponent(t *testing.T) {
 
 // The daemons may be those of corosync 3. There nobody starts the service, so it is started by hand.
 func TestComponentByHand(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync", "corosync-quorumtool")
 	kv := BuildGo(t, "libcorosync-go/component/example/kv")
 	c := New(t, Options{Nodes: 3, Daemon: CDaemon(), Daemons: []Daemon{CDaemon(), GoDaemon(t)}})

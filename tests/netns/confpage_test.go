@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // confEntry is what corosync.conf(5) states about one key.
@@ -28,7 +30,7 @@ type confPage map[string]confEntry
 // readConfPage parses the generated page. Every item of a SECTION must end in a line of facts.
 func readConfPage(t *testing.T) confPage {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(moduleRoot(t), "packaging/man/corosync.conf.5"))
+	text, err := os.ReadFile(filepath.Join(harness.Top, "packaging/man/corosync.conf.5"))
 	if err != nil {
 		t.Fatal(err)
 	}

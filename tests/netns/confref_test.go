@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // confProbe observes the value of one key that is in effect in a running daemon. What it must find comes from the manual page.
@@ -32,11 +33,12 @@ type confProbe struct {
 	refusal string // with "reload: no", the log line if it is not the usual one
 	invalid bool   // the daemon cannot start with value
 	timed   bool   // one observation takes seconds
-	long    bool   // needs COROSYNC_LONG_TESTS
+	long    bool   // needs -tags long
 }
 
 // Every key of corosync.conf(5) has a probe, and so has each of its defaults. This needs no privileges.
 func TestConfReferenceIsCovered(t *testing.T) {
+	t.Parallel()
 	page := readConfPage(t)
 	probed := map[[2]string]bool{}
 	for _, p := range confProbes() {
@@ -63,6 +65,7 @@ func TestConfReferenceIsCovered(t *testing.T) {
 
 // The running daemon has the defaults of corosync.conf(5), and treats a changed key on reload as the page says.
 func TestConfReference(t *testing.T) {
+	t.Parallel()
 	page := readConfPage(t)
 	// The probes mostly wait, so more of them run at once than t.Parallel would allow.
 	slots := make(chan struct{}, 6)
@@ -72,8 +75,8 @@ func TestConfReference(t *testing.T) {
 		running.Go(func() {
 			defer func() { <-slots }()
 			t.Run(strings.TrimSpace(p.key+" "+cmp.Or(p.name, p.when)), func(t *testing.T) {
-				if p.long && os.Getenv("COROSYNC_LONG_TESTS") == "" {
-					t.Skip("skip: measures timing or load; set COROSYNC_LONG_TESTS=1")
+				if p.long {
+					harness.Require(t, harness.Long)
 				}
 				p.check(t, page)
 			})
@@ -178,6 +181,7 @@ var confIgnoredValues = map[string]string{
 
 // The ignored keys are accepted at startup and on reload, and change neither identity, members, votes nor effective parameters.
 func TestConfReferenceIgnoredKeys(t *testing.T) {
+	t.Parallel()
 	l := newConfLab(t, confFixture{})
 	state := func() string {
 		values := l.cmap("runtime.config.")

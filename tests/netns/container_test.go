@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -58,6 +58,7 @@ func (o operator) signal(pid int, sig unix.Signal) {
 }
 
 func TestReplaceUnderSupervisor(t *testing.T) {
+	t.Parallel()
 	supervised(t, GoDaemon(t).Path, func(_ *testing.T, o operator, _ bool) {
 		first := o.n.Proc().PID()
 		for range 3 {
@@ -82,6 +83,7 @@ func TestReplaceUnderSupervisor(t *testing.T) {
 }
 
 func TestKilledParentTakesDaemonAlong(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 1, GoDaemon(t).Path)
 	o.UpAndFormed(patience)
 	first := o.n.Proc().PID()
@@ -91,6 +93,7 @@ func TestKilledParentTakesDaemonAlong(t *testing.T) {
 }
 
 func TestReleaseUnderSupervisorIsNotReplaced(t *testing.T) {
+	t.Parallel()
 	supervised(t, releasedDaemonPath(t), func(t *testing.T, o operator, pid1 bool) {
 		head := GoDaemon(t).Path
 		o.expect(1, "container|restart it once", o.cfgtool, "--replace", head)
@@ -102,6 +105,7 @@ func TestReleaseUnderSupervisorIsNotReplaced(t *testing.T) {
 }
 
 func TestForcedReplaceOfRelease(t *testing.T) {
+	t.Parallel()
 	Need(t, "unshare")
 	o := newOperator(t, 1, releasedDaemonPath(t))
 	startThrough(o.n, "unshare", "-pf", "--mount-proc", "sh", "-c", `"$@" & sleep 3600`, "sh")
@@ -113,6 +117,7 @@ func TestForcedReplaceOfRelease(t *testing.T) {
 }
 
 func TestDowngradeAsPID1(t *testing.T) {
+	t.Parallel()
 	Need(t, "unshare")
 	o := newOperator(t, 1, GoDaemon(t).Path)
 	startThrough(o.n, "unshare", "-pf", "--mount-proc")

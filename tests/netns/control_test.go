@@ -1,8 +1,12 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
+)
 
 type skipRecorder struct {
 	testing.TB
@@ -12,23 +16,21 @@ type skipRecorder struct {
 func (r *skipRecorder) Skip(...any) { r.skipped = true }
 
 func TestSkipControl(t *testing.T) {
+	t.Parallel()
 	c, ours := CDaemon(), Daemon{Name: "go"}
 	for _, tc := range []struct {
 		daemons []Daemon
-		long    string
 		want    bool
 	}{
-		{[]Daemon{c, c, c}, "", true},
-		{[]Daemon{c, c, c}, "1", false},
-		{[]Daemon{c, c, ours}, "", false},
-		{[]Daemon{ours}, "", false},
-		{nil, "", false},
+		{[]Daemon{c, c, c}, !harness.Has(harness.Long)},
+		{[]Daemon{c, c, ours}, false},
+		{[]Daemon{ours}, false},
+		{nil, false},
 	} {
-		t.Setenv("COROSYNC_LONG_TESTS", tc.long)
 		r := &skipRecorder{TB: t}
 		SkipControl(r, tc.daemons...)
 		if r.skipped != tc.want {
-			t.Errorf("%v with COROSYNC_LONG_TESTS=%q: skipped %v, want %v", tc.daemons, tc.long, r.skipped, tc.want)
+			t.Errorf("%v: skipped %v, want %v", tc.daemons, r.skipped, tc.want)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -7,10 +7,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Files of corosync 1 and 2 are refused with advice, and form a ring once the advice is followed.
 func TestConvertedFiles(t *testing.T) {
+	t.Parallel()
 	const logging = "logging {\nto_file: yes\nlogfile: /var/log/corosync/corosync.log\nto_syslog: no\n}\n"
 	ring := func(number, members string) string {
 		return "interface {\nringnumber: " + number + "\nbindnetaddr: 10.77.0.0\nmcastport: 5405\n" + members + "}\n"
@@ -53,8 +56,9 @@ func TestConvertedFiles(t *testing.T) {
 
 // The shipped logrotate file works with and without a running daemon.
 func TestLogRotation(t *testing.T) {
+	t.Parallel()
 	Need(t, "logrotate")
-	rules, err := os.ReadFile(filepath.Join(moduleRoot(t), "packaging/etc/logrotate"))
+	rules, err := os.ReadFile(filepath.Join(harness.Top, "packaging/etc/logrotate"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,28 +1,21 @@
-//go:build linux
+//go:build timing
 
 package netns
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 	"text/tabwriter"
 	"time"
-)
 
-func needTime(t *testing.T) {
-	t.Helper()
-	Need(t, "corosync", "corosync-quorumtool")
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: it measures, for minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
-}
+	"github.com/corosync-go/corosync/tests/internal/harness"
+)
 
 // How long the others need to go on without a node whose power is cut, with default timeouts.
 // silence_timeout is the administrator's word that a host does not stand still.
 func TestPowerCut(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	var out strings.Builder
 	table := tabwriter.NewWriter(&out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "NODES\tDAEMONS\tsilence_timeout\tOUT AFTER")
@@ -67,15 +60,10 @@ func TestPowerCut(t *testing.T) {
 	t.Logf("\n%s", out.String())
 }
 
-// timesLost counts how often node 2 has lost another one: its log tells each loss.
-func timesLost(c *Cluster) int {
-	return strings.Count(c.Node(2).ReadLog(), "Sync left[")
-}
-
 // A host that stands still for a moment, as for a snapshot, is kept at least as long as by C. The two clusters live
 // side by side.
 func TestPausedHost(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	var out strings.Builder
 	table := tabwriter.NewWriter(&out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(table, "STANDS STILL FOR\tC\tOURS")
@@ -120,7 +108,7 @@ func sideBySide(t *testing.T) (theirs, ours *Cluster) {
 
 // Every tenth packet is lost everywhere, for ten minutes, while all nodes send.
 func TestLossForLong(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	const d = 10 * time.Minute
 	theirs, ours := sideBySide(t)
 	var before [2]int
@@ -142,7 +130,7 @@ func TestLossForLong(t *testing.T) {
 
 // Rings that are larger than those of C get. Five nodes die at once. The logs tell when the last node is ready: to ask all takes longer.
 func TestLargeRing(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	for _, ring := range []struct {
 		nodes  int
 		within time.Duration

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build timing
 
 package netns
 
@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 var oneSecondOfSilence = KV{Key: "silence_timeout", Value: "1000"}
@@ -35,7 +36,7 @@ func (n *Node) loggedAt(text string, offset int) time.Time {
 
 // Hosts fall silent in an idle cluster with the default token timeout.
 func TestSilentHost(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	for _, row := range []struct{ nodes, silent int }{{3, 1}, {16, 1}, {32, 1}, {16, 5}} {
 		t.Run(fmt.Sprintf("%d of %d", row.silent, row.nodes), func(t *testing.T) {
 			c := New(t, encryptedKnet(t, row.nodes, oneSecondOfSilence))
@@ -75,7 +76,7 @@ func TestSilentHost(t *testing.T) {
 
 // Ten minutes in which every node loses 5 % of its packets, and one pauses for 0.5 s every few seconds.
 func TestSilenceTimeoutUnderLoss(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	for name, rate := range map[string]int{"busy": 50, "mostly idle": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,7 +106,7 @@ func TestSilenceTimeoutUnderLoss(t *testing.T) {
 
 // A C node sends, but receives nothing. Our nodes evict it and keep their ring, and admit it when it receives again.
 func TestSendOnlyCNode(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	for _, transport := range []string{UDPU, Knet} {
 		t.Run(transport, func(t *testing.T) {
 			t.Parallel()
@@ -147,7 +148,7 @@ func (n *Node) received(sum map[string]int, sign int) map[string]int {
 
 // Five daemons of a large ring are killed together, and their crash notifiers report it. That costs one membership change.
 func TestFiveKilled(t *testing.T) {
-	needTime(t)
+	harness.Admit(t)
 	for _, row := range []struct {
 		nodes  int
 		within time.Duration

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -21,6 +21,7 @@ func closedPortDatagrams(n *Node) (sum int) {
 }
 
 func TestDropInbound(t *testing.T) {
+	t.Parallel()
 	const sent = 400
 	c := New(t, Options{Nodes: 3, Daemon: GoDaemon(t)})
 	n := c.Node(1)

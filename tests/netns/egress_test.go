@@ -1,32 +1,16 @@
-//go:build linux
+//go:build system
 
 package netns
 
 import (
-	"errors"
 	"fmt"
-	"os"
 	"testing"
 
 	"github.com/vishvananda/netlink"
-	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-// needTBF checks the result of adding a tbf qdisc, and skips the test if the kernel lacks it.
-func needTBF(t *testing.T, err error) {
-	t.Helper()
-	if errors.Is(err, unix.ENOENT) || errors.Is(err, unix.EOPNOTSUPP) {
-		t.Skipf("the kernel has no tbf qdisc: %v", err)
-	}
-	if err != nil {
-		t.Fatalf("add tbf qdisc: %v", err)
-	}
-}
-
-// switchPortIndex is the index of the bridge port that leads to the node's first interface.
-func switchPortIndex(n *Node) int { return n.Link("eth0").Attrs().ParentIndex }
 
 // dropSegmentedSends makes the switch drop segmented sends of more than 12 kB. On a veth pair such a send is still one packet,
 // which does not fit the queue. The rate is so high that single datagrams do not wait there.
@@ -38,19 +22,6 @@ func dropSegmentedSends(t *testing.T, c *Cluster) {
 			Rate:       rate, Limit: 12000, Buffer: netlink.Xmittime(rate, 16<<20),
 		}))
 	}
-}
-
-// shortenQueue puts a 100 Mbit/s link with a queue of limit bytes into the node or into its switch port.
-func shortenQueue(t *testing.T, n *Node, place string, limit uint32) {
-	const rate = 100_000_000 / 8
-	add, index := netlink.QdiscAdd, switchPortIndex(n)
-	if place == "node" {
-		add, index = n.Netlink().QdiscAdd, n.Link("eth0").Attrs().Index
-	}
-	needTBF(t, add(&netlink.Tbf{
-		QdiscAttrs: netlink.QdiscAttrs{LinkIndex: index, Parent: netlink.HANDLE_ROOT},
-		Rate:       rate, Limit: limit, Buffer: netlink.Xmittime(rate, 3000),
-	}))
 }
 
 // exchangeLargeMessages checks that all nodes deliver each other's 128 kB messages without a membership change. The load
@@ -73,6 +44,7 @@ func exchangeLargeMessages(t *testing.T, c *Cluster, logged string) {
 }
 
 func TestSegmentedSendsAreLost(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{Knet, UDPU, UDP} {
 		t.Run(transport, func(t *testing.T) {
 			c := New(t, Options{Nodes: 3, TokenMS: -1, Transport: transport, Daemon: GoDaemon(t)})
@@ -83,8 +55,9 @@ func TestSegmentedSendsAreLost(t *testing.T) {
 }
 
 func TestShortQueues(t *testing.T) {
+	t.Parallel()
 	limits := []uint32{32000}
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+	if harness.Has(harness.Long) {
 		limits = append(limits, 64000, 100000)
 	}
 	for _, transport := range []string{Knet, UDPU, UDP} {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // haPanels are the series that panels of ha_cluster_exporter's published dashboards show of
@@ -24,6 +26,7 @@ var haPanels = []string{
 // Debian's Prometheus scrapes a cluster of C daemons and ours. Each panel of the dashboards has
 // data, and faults raise alerts.
 func TestExporter(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool", "prometheus", "promtool")
 	exporter := BuildGo(t, "libcorosync-go/cmd/corosync-exporter")
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, Daemons: mixed(t, 3)})
@@ -33,7 +36,7 @@ func TestExporter(t *testing.T) {
 	}
 	c.UpAndFormed(formTimeout)
 
-	monitoring := filepath.Join(moduleRoot(t), "packaging/monitoring")
+	monitoring := filepath.Join(harness.Top, "packaging/monitoring")
 	rules, err := os.ReadFile(filepath.Join(monitoring, "alerts.yml"))
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -41,6 +41,7 @@ func eachRing(t *testing.T, f func(t *testing.T, daemons []Daemon)) {
 //	         |
 //	        n2 (eth0 down, up)
 func TestInterfaceDown(t *testing.T) {
+	t.Parallel()
 	eachRing(t, func(t *testing.T, ds []Daemon) {
 		SkipControl(t, ds...)
 		t.Parallel()
@@ -73,6 +74,7 @@ func TestInterfaceDown(t *testing.T) {
 // New clients are refused with an error and without delay, those that are
 // connected go on, and all is well when there is room again.
 func TestFullSharedMemory(t *testing.T) {
+	t.Parallel()
 	eachDaemon(t, func(t *testing.T, d Daemon) {
 		Need(t, "corosync-cpgtool", "corosync-cmapctl")
 		c := New(t, Options{Nodes: 1, Daemon: d})
@@ -120,6 +122,7 @@ func TestFullSharedMemory(t *testing.T) {
 // A node that cannot store the ring id must not take part in a ring: it ends
 // with the status of that error, and the other goes on.
 func TestNoRoomForRingID(t *testing.T) {
+	t.Parallel()
 	eachDaemon(t, func(t *testing.T, d Daemon) {
 		c := New(t, Options{Nodes: 2, Daemon: d})
 		n := c.Node(2)
@@ -147,6 +150,7 @@ func TestNoRoomForRingID(t *testing.T) {
 // corosync-blackbox counts on, and the key keeps its value. Ours does not wait for
 // a disk that takes longer than 100 ms, but then the answer has taken that long.
 func TestBlackboxFile(t *testing.T) {
+	t.Parallel()
 	eachDaemon(t, func(t *testing.T, d Daemon) {
 		Need(t, "corosync-cmapctl")
 		c := New(t, Options{Nodes: 1, Daemon: d})
@@ -179,6 +183,7 @@ func TestBlackboxFile(t *testing.T) {
 //	         |
 //	       (n3)
 func TestNodelistReload(t *testing.T) {
+	t.Parallel()
 	eachRing(t, func(t *testing.T, ds []Daemon) {
 		c := New(t, Options{Nodes: 3, Listed: 2, Daemons: ds})
 		c.Start(1, 2)
@@ -245,6 +250,7 @@ func TestNodelistReload(t *testing.T) {
 //
 // A lower timeout must hold at once: a crash is seen accordingly.
 func TestTokenReload(t *testing.T) {
+	t.Parallel()
 	eachRing(t, func(t *testing.T, ds []Daemon) {
 		c := New(t, Options{Nodes: 3, Daemons: ds, TokenMS: 10000, Totem: []KV{{Key: "token_coefficient", Value: "0"}}})
 		c.UpAndFormed(formTimeout)
@@ -283,6 +289,7 @@ func TestTokenReload(t *testing.T) {
 //
 // Each sends in its own size, and all take both.
 func TestFrameSizes(t *testing.T) {
+	t.Parallel()
 	eachRing(t, func(t *testing.T, ds []Daemon) {
 		SkipControl(t, ds...)
 		c := New(t, Options{Nodes: 3, Daemons: ds, MTU: 9000, Totem: []KV{{Key: "netmtu", Value: "8900"}}})
@@ -315,6 +322,7 @@ func TestFrameSizes(t *testing.T) {
 //	         |
 //	        n3 (lists all three)
 func TestStrangerInTheGroup(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 3, Listed: 2, Transport: UDP, Daemon: GoDaemon(t)})
 	c.Start(1, 2)
 	ring := c.WaitRing(formTimeout, 1, 2)
@@ -353,6 +361,7 @@ func TestStrangerInTheGroup(t *testing.T) {
 //	         |
 //	        n3 (says that it is node 1)
 func TestMisnumberedNode(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{UDPU, UDP, Knet} {
 		t.Run(transport, func(t *testing.T) {
 			c := New(t, Options{Nodes: 3, Transport: transport, Daemon: GoDaemon(t)})

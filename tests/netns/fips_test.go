@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -23,6 +23,7 @@ func fipsOptions(daemons ...Daemon) Options {
 
 // Node 1 follows the kernel's flag, node 2 allows only approved algorithms, and node 3 is the C daemon.
 func TestFIPSBesideC(t *testing.T) {
+	t.Parallel()
 	Need(t, "unshare", "mount")
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	c := New(t, fipsOptions(GoDaemon(t), GoDaemon(t), CDaemon()))
@@ -44,6 +45,7 @@ func TestFIPSBesideC(t *testing.T) {
 
 // Go's cryptographic module can touch 32 MiB when it seeds its generator. That must not happen while the node is paused.
 func TestFIPSDoesNotLengthenPause(t *testing.T) {
+	t.Parallel()
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	counter := filepath.Join(t.TempDir(), "successor-counts page faults")
 	if err := os.Link(BuildGo(t, "tests/netns/testdata/successor"), counter); err != nil {
@@ -69,6 +71,7 @@ func TestFIPSDoesNotLengthenPause(t *testing.T) {
 }
 
 func TestFIPSRefusesHash(t *testing.T) {
+	t.Parallel()
 	Need(t, "unshare", "mount")
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	daemon := GoDaemon(t)

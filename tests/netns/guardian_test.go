@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system || timing
 
 package netns
 
@@ -19,15 +19,12 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Clients of the other nodes know of the death of a daemon within noticedWithin. With default timeouts and without a guardian it
-// takes 7.5 s. A client is an ordinary process, and may wait for a busy machine. So one of three deaths has to be noticed as soon,
-// and each before the token is lost, which takes 3.65 s.
-const (
-	noticedWithin = 300 * time.Millisecond
-	noticedAlways = 3 * time.Second
-)
+// takes 7.5 s. The limit applies to the best of three deaths.
+const noticedWithin = 300 * time.Millisecond
 
 // decided waits until a client of the node has been told that the members are ids, after the time since, and returns when that
 // was.
@@ -65,6 +62,7 @@ func (w *Watcher) decided(since, d time.Duration, ids ...uint32) time.Duration {
 //
 // Clients of the others, on daemons of C too, know it at once. Then it comes back.
 func TestDeathNoticed(t *testing.T) {
+	t.Parallel()
 	type ring struct {
 		mix   string
 		dying int
@@ -82,8 +80,8 @@ func TestDeathNoticed(t *testing.T) {
 	} {
 		for _, ring := range network.rings {
 			t.Run(network.name+"/"+ring.mix, func(t *testing.T) {
-				if ring.long && os.Getenv("COROSYNC_LONG_TESTS") == "" {
-					t.Skip("skip: COROSYNC_LONG_TESTS is not set")
+				if ring.long {
+					harness.Require(t, harness.Long)
 				}
 				opt := network.opt
 				opt.Nodes, opt.TokenMS, opt.Daemons = 3, -1, ringOf(t, ring.mix)
@@ -115,15 +113,16 @@ func TestDeathNoticed(t *testing.T) {
 						c.logf("%s: known after %v", w.Node.Name, took)
 						last = max(last, took)
 					}
-					if best = min(best, last); last > noticedAlways {
-						t.Errorf("clients know of the death after %v", last)
-					}
+					best = min(best, last)
 					whole = Now(t)
 					c.Start(ring.dying)
 				}
-				if best > noticedWithin {
-					t.Errorf("clients know of a death after %v at best", best)
+				for _, id := range others {
+					if strings.Contains(c.Node(int(id)).ReadLog(), "A processor failed") {
+						t.Errorf("node %d has waited for the token timeout", id)
+					}
 				}
+				harness.Target(t, "time until clients know of a crash", best, noticedWithin)
 			})
 		}
 	}
@@ -218,11 +217,9 @@ func inNetworkOf(pid int, f func() error) error {
 //
 // Each stop is told by the daemon itself, once. No guardian says a word, until a daemon is killed.
 func TestGuardianSilent(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool", "corosync-cfgtool")
-	changes := 10
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
-		changes = 1000
-	}
+	changes := harness.Pick(harness.Long, 10, 1000)
 	// The program is one that can be replaced.
 	ours := GoDaemon(t)
 	program := filepath.Join(t.TempDir(), "corosync")

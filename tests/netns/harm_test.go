@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // One node with our daemon:  n1
@@ -19,6 +21,7 @@ import (
 // A client that watches statistics costs what has changed, not what there is.
 // The loop stood for 4.7 s with 1,000 connections, and 18.8 s with 2,000.
 func TestWatchedCrowd(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t)})
 	c.UpAndFormed(formTimeout)
 	// Connecting 1000 times takes its time on a busy machine.
@@ -55,6 +58,7 @@ func asNobody(argv ...string) []string { return append(strings.Fields(AsNobody),
 
 // The daemon writes its log as root, so only root says where.
 func TestLogfileIsRoots(t *testing.T) {
+	t.Parallel()
 	c, n := admitted(t)
 	set := func(key string) []string {
 		return []string{"corosync-cmapctl", "-s", key, "str", "/var/lib/corosync/taken"}
@@ -78,6 +82,7 @@ func TestLogfileIsRoots(t *testing.T) {
 
 // What a client writes stays within the line of the log that tells of it.
 func TestNoForgedLogLines(t *testing.T) {
+	t.Parallel()
 	_, n := admitted(t)
 	const forged = "root::0:0::/root:/bin/sh"
 	n.Exec(asNobody("corosync-cmapctl", "-s", "resources.system.memory_used.poll_period", "str", "1\n"+forged+"\n\x1b[2J")...)
@@ -92,6 +97,7 @@ func TestNoForgedLogLines(t *testing.T) {
 
 // A log file that is a FIFO without a reader: opening it for writing takes for ever.
 func TestLogfileFIFO(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-cmapctl", "mkfifo")
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t)})
 	c.UpAndFormed(formTimeout)
@@ -110,6 +116,7 @@ func TestLogfileFIFO(t *testing.T) {
 
 // Each file of recent messages has 8 MB. A client can ask for them without end.
 func TestDumpsHaveABound(t *testing.T) {
+	t.Parallel()
 	_, n := admitted(t)
 	// How many it writes before is counted in daemon/cmd/corosync, where the disk is never slow.
 	n.Exec(asNobody("sh", "-c", "for i in $(seq 20); do corosync-cmapctl -s runtime.blackbox.dump_flight_data str $i || exit; done")...)
@@ -118,6 +125,7 @@ func TestDumpsHaveABound(t *testing.T) {
 
 // The operator is told that the frames of the ring can be forged, and the log, which has what that needs, is not for all.
 func TestExposedRing(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t)})
 	c.UpAndFormed(formTimeout)
 	n := c.Node(1)
@@ -130,6 +138,7 @@ func TestExposedRing(t *testing.T) {
 
 // Timings that a client changes are logged as those of a reload are.
 func TestChangedTimings(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-cmapctl")
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t), Debug: true})
 	c.UpAndFormed(formTimeout)
@@ -140,6 +149,7 @@ func TestChangedTimings(t *testing.T) {
 // debug: trace tells what goes over the ring and what the services do, from the start, and when it is switched on; debug: on
 // does not.
 func TestTrace(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-cmapctl", "corosync-cpgtool")
 	lines := []string{
 		`trace .*\[TOTEM \] Received JOIN from node 1: ring seq [0-9a-f]+, proc list 1, failed list none`,
@@ -172,9 +182,10 @@ func TestTrace(t *testing.T) {
 // corosync -t refuses exactly the files that the daemon then refuses: the corpus of the parser, and files that are right in
 // form only. The script starts the daemon with each, until it serves or ends.
 func TestConfigTestIsTheStart(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 1, Daemon: GoDaemon(t)})
 	n := c.Node(1)
-	dir := filepath.Join(moduleRoot(t), "daemon/config/testdata")
+	dir := filepath.Join(harness.Top, "daemon/config/testdata")
 	own := filepath.Join(n.Dir(), "lib")
 	const totem, node, log = "totem {\nversion: 2\ntransport: udpu\n", "}\nnodelist {\nnode {\nring0_addr: 127.0.0.1\nnodeid: 1\n}\n}\n",
 		"logging {\nto_syslog: no\nto_stderr: yes\n}\n"

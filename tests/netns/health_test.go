@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 type healthFinding struct{ ID, What, Do, Severity string }
@@ -78,6 +80,7 @@ func (l *incidentLab) muteHost() {
 
 // Each finding appears with its fault, and disappears when its advice is followed.
 func TestAdvice(t *testing.T) {
+	t.Parallel()
 	const totem = "totem {"
 	for name, x := range map[string]struct {
 		opt  Options
@@ -203,7 +206,7 @@ func TestAdvice(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if x.long && incidentRounds() == 1 {
-				t.Skip("skip: set COROSYNC_LONG_TESTS=1")
+				harness.Require(t, harness.Long)
 			}
 			Need(t, "ip", "mount")
 			t.Parallel()

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // incidentLab is a cluster of three whose incident histories a test reads.
@@ -152,8 +153,8 @@ func (l *incidentLab) removeFromNodelist(victim *Node) {
 	reload(conf)
 }
 
-// faults stage a cause at a victim, and end it again.
-var faults = []struct {
+// causes stage a fault at a victim, and end it again.
+var causes = []struct {
 	name, cause string
 	knetOnly    bool
 	stage       func(l *incidentLab, victim *Node)
@@ -229,7 +230,7 @@ var faults = []struct {
 }
 
 func incidentRounds() int {
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+	if harness.Has(harness.Long) {
 		return 5
 	}
 	return 1
@@ -237,8 +238,9 @@ func incidentRounds() int {
 
 // Every node names each staged cause afterwards, and no other.
 func TestIncidentCauses(t *testing.T) {
+	t.Parallel()
 	for _, transport := range []string{Knet, UDPU} {
-		for _, f := range faults {
+		for _, f := range causes {
 			if transport != Knet && (f.knetOnly || incidentRounds() == 1 && f.cause != ipcmsg.CauseMTUBlackHole) {
 				continue
 			}
@@ -269,8 +271,9 @@ func (l *incidentLab) restartAll() {
 
 // With an upstream node as the victim or as a witness, a cause may be unknown but is never wrong.
 func TestIncidentsBesideUpstream(t *testing.T) {
+	t.Parallel()
 	Need(t, CDaemon().Path)
-	for _, f := range faults {
+	for _, f := range causes {
 		if incidentRounds() == 1 && !slices.Contains([]string{"stop", "crash"}, f.name) {
 			continue
 		}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -9,6 +9,7 @@ import (
 
 // A node that reloads while its file is being rewritten keeps its configuration and its ring.
 func TestReloadOfIncompleteFile(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 2, GoDaemon(t).Path)
 	ring := o.UpAndFormed(patience)
 	before, conf := o.configKeys(), o.Opt.Conf()

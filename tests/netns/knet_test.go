@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -31,6 +31,7 @@ func mixed(t *testing.T, nodes int) []Daemon {
 
 // Rings of the C daemon and ours over knet.
 func TestKnetMixed(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name   string
 		nodes  int
@@ -60,6 +61,7 @@ func TestKnetMixed(t *testing.T) {
 
 // Administrators see the same on a node of ours as on one of C.
 func TestKnetTools(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 2, Links: 2, Transport: Knet, Daemons: mixed(t, 2)})
 	c.UpAndFormed(20 * time.Second)
 	other := strings.NewReplacer("nodeid:          1:\tlocalhost", "nodeid:          1:\tconnected", "nodeid:          2:\tconnected", "nodeid:          2:\tlocalhost",
@@ -91,12 +93,6 @@ func TestKnetTools(t *testing.T) {
 	}
 }
 
-const oldKey, newKey = "0000000000000000000000000000000000000001", "0000000000000000000000000000000000000002"
-
-func encrypt(cipher, hash, key string) []KV {
-	return []KV{{Key: "crypto_cipher", Value: cipher}, {Key: "crypto_hash", Value: hash}, {Key: "key", Value: strings.Repeat(key, 4)}}
-}
-
 // rewrite changes corosync.conf on all nodes and has one of them ask all to read it.
 func (c *Cluster) rewrite(change func(*Options)) {
 	c.t.Helper()
@@ -111,6 +107,7 @@ func (c *Cluster) rewrite(change func(*Options)) {
 
 // The key, the cipher and encryption as such change while messages flow. Nothing is lost, and the ring stays.
 func TestKnetKeyChange(t *testing.T) {
+	t.Parallel()
 	// Debug output of libknet would fill its log pipe while a C daemon reloads. Only the reloading thread reads that
 	// pipe, and libknet sleeps and retries for each further line, which can outlast the token timeout.
 	const debugCFG = "logging {\nlogger_subsys {\nsubsys: CFG\ndebug: on\n}\n}\n"
@@ -141,6 +138,7 @@ func TestKnetKeyChange(t *testing.T) {
 
 // Links are cut one by one, in one direction, and flap. The ring stays, and nothing is lost.
 func TestKnetLinkFaults(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, TokenMS: 3000, Daemons: mixed(t, 3), Totem: encrypt("aes256", "sha256", oldKey)})
 	ring := c.UpAndFormed(20 * time.Second)
 	recs := c.RecordAll(Load{Size: "64:20000", Rate: 100})
@@ -174,6 +172,7 @@ func TestKnetLinkFaults(t *testing.T) {
 
 // Links come and go by a reload, and priorities change.
 func TestKnetLinkReload(t *testing.T) {
+	t.Parallel()
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, Daemons: mixed(t, 3)})
 	one := c.Opt
 	one.Links = 1

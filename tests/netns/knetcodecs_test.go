@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -13,6 +13,7 @@ import (
 // A node of C and one of ours, with each cipher, hash and compressor. Both count messages that they have compressed and expanded,
 // and encrypted packets.
 func TestKnetCodecs(t *testing.T) {
+	t.Parallel()
 	for _, k := range []struct{ cipher, hash, compressor string }{
 		{"aes128", "md5", "zlib"},
 		{"aes192", "sha1", "lz4"},

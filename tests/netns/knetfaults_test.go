@@ -1,46 +1,15 @@
-//go:build linux
+//go:build system
 
 package netns
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-// patience bounds each wait of these tests. Programs that ask daemons take many seconds on a machine with twenty busy processes.
-const patience = time.Minute
-
-// ringOf makes daemons of a word: c is the distribution's, g ours.
-func ringOf(t *testing.T, word string) []Daemon {
-	var ds []Daemon
-	for _, k := range word {
-		if k == 'c' {
-			ds = append(ds, CDaemon())
-		} else {
-			ds = append(ds, GoDaemon(t))
-		}
-	}
-	return ds
-}
-
-// linksUp waits until all nodes say that both links to both others are connected.
-func (c *Cluster) linksUp() {
-	c.t.Helper()
-	for _, n := range c.Nodes {
-		c.EventuallyLogged(patience, func() error {
-			out, err := n.Try("corosync-cfgtool", "-s")
-			if err != nil || strings.Count(out, ":\tconnected") != c.Opt.Links*(len(c.Nodes)-1) {
-				return fmt.Errorf("%s: links are not up: %v\n%s", n.Name, err, out)
-			}
-			return nil
-		})
-	}
-}
 
 // Three nodes on two encrypted links, all sending:
 //
@@ -51,9 +20,10 @@ func (c *Cluster) linksUp() {
 // Faults that leave a way between all nodes cost neither the ring nor a message. Then nodes and whole networks fail, and the
 // group comes together again. All see one order.
 func TestKnetFaults(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool", "corosync-cfgtool", "nft")
 	rings := []string{"cgg", "gcc"}
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+	if harness.Has(harness.Long) {
 		rings = []string{"ccc", "ccg", "cgc", "gcc", "cgg", "gcg", "ggc", "ggg"}
 	}
 	for _, ring := range rings {

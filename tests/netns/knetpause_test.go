@@ -1,15 +1,14 @@
-//go:build linux
+//go:build timing
 
 package netns
 
 import (
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // The ways to lose the link that carries the messages. Each takes another link of eight, as a link of C that has been down is
@@ -60,43 +59,11 @@ func pauses(t *testing.T, daemons []Daemon) []time.Duration {
 	return out
 }
 
-func size(t *testing.T, path string) int64 {
-	st, err := os.Stat(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return st.Size()
-}
-
-// longestGap looks for the longest time between two deliveries in a recording, from an offset on.
-func longestGap(t *testing.T, path string, from int64) (gap time.Duration) {
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	last := uint64(0)
-	lines := strings.Split(string(b[from:]), "\n")
-	for _, l := range lines[1 : len(lines)-1] {
-		var at uint64
-		var kind string
-		if _, err := fmt.Sscan(l, &at, &kind); err != nil || kind != "D" {
-			continue
-		}
-		if last != 0 {
-			gap = max(gap, time.Duration(at-last)*time.Microsecond)
-		}
-		last = at
-	}
-	return gap
-}
-
 // When a link fails of several, clients notice less of it than with C: no membership changes, and the longest pause is no longer.
 // Measured: 240 ms for 740.
 func TestKnetPause(t *testing.T) {
 	Need(t, "corosync-quorumtool", "nft")
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: it measures, and takes a machine for itself (COROSYNC_LONG_TESTS=1)")
-	}
+	harness.Admit(t)
 	longest := func(d Daemon) (longest time.Duration) {
 		for i, p := range pauses(t, []Daemon{d, d, d}) {
 			t.Logf("%s: %s: %v", d.Name, losses[i].name, p)

@@ -34,12 +34,7 @@ func CDaemon() Daemon { return lab.CDaemon() }
 func Main(m *testing.M) { os.Exit(Stage(m.Run)) }
 
 // Stage is Main for programs that are not tests; see [lab.Stage].
-func Stage(f func() int) int {
-	return lab.Stage(func() int {
-		defer cleanBuilds()
-		return f()
-	})
-}
+func Stage(f func() int) int { return lab.Stage(f) }
 
 // Staged reports whether Stage has started this process.
 func Staged() bool { return lab.Staged() }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -33,16 +34,9 @@ const (
 
 var lockOwners = []string{"go-lock", "c-lock", "c-async", "c-fork"}
 
-func longLeaseTest(t *testing.T) {
-	t.Helper()
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: needs COROSYNC_LONG_TESTS")
-	}
-}
-
 func newLeaseLab(t *testing.T) *leaseLab {
 	libraries := BuildLibraries(t)
-	flags := []string{"-I" + filepath.Join(moduleRoot(t), "include"), "-L" + libraries, "-Wl,--disable-new-dtags,-rpath," + libraries}
+	flags := []string{"-I" + filepath.Join(harness.Top, "include"), "-L" + libraries, "-Wl,--disable-new-dtags,-rpath," + libraries}
 	l := &leaseLab{cfgtool: BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), owners: map[string]string{
 		"go": BuildGo(t, "tests/netns/testdata/owner"),
 		"c":  compileC(t, "testdata/owner.c", flags, []string{"SaLck", "SaAmf"}),
@@ -197,6 +191,7 @@ func (l *leaseLab) checkFailover() {
 }
 
 func TestLeaseFailover(t *testing.T) {
+	t.Parallel()
 	hang := func(l *leaseLab) { l.signal("STOP", l.pids(lockService, amfService)...) }
 	for _, c := range []struct {
 		name  string
@@ -219,7 +214,7 @@ func TestLeaseFailover(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.long {
-				longLeaseTest(t)
+				harness.Require(t, harness.Long)
 			}
 			l := newLeaseLab(t)
 			l.startLocks()
@@ -233,7 +228,8 @@ func TestLeaseFailover(t *testing.T) {
 
 // The keepers hang too, so only the libraries can end the assignments.
 func TestLeaseOfComponentsStartedByHand(t *testing.T) {
-	longLeaseTest(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	l := newLeaseLab(t)
 	l.startComponents("go-amf", "c-amf")
 	service := l.pids(amfService)[0]
@@ -243,7 +239,8 @@ func TestLeaseOfComponentsStartedByHand(t *testing.T) {
 }
 
 func TestLeaseSurvivesAnotherNodesDeath(t *testing.T) {
-	longLeaseTest(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	l := newLeaseLab(t)
 	l.startLocks()
 	l.startComponents(treeOwner, "go-amf", "c-amf")
@@ -266,7 +263,8 @@ func (l *leaseLab) checkUndisturbed() {
 }
 
 func TestTokensIncreaseAcrossRestartOfAllNodes(t *testing.T) {
-	longLeaseTest(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	l := newLeaseLab(t)
 	highest := map[string]uint64{}
 	for range 2 {
@@ -293,7 +291,8 @@ func TestTokensIncreaseAcrossRestartOfAllNodes(t *testing.T) {
 
 // Holders keep their locks through a rollback to the release without leases and the upgrade from it, and are protected again.
 func TestLeaseAcrossReplacement(t *testing.T) {
-	longLeaseTest(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	released := release.Program(t, release.Second, runnerPackage)
 	l := newLeaseLab(t)
 	l.startLocks()
@@ -312,6 +311,7 @@ func TestLeaseAcrossReplacement(t *testing.T) {
 }
 
 func TestLockCallsReturnWhileTheServiceHangs(t *testing.T) {
+	t.Parallel()
 	const name = "go-contract"
 	l := newLeaseLab(t)
 	l.Node(1).Exec(l.cfgtool, "--load", amfService)
@@ -326,6 +326,7 @@ func TestLockCallsReturnWhileTheServiceHangs(t *testing.T) {
 }
 
 func TestOrderlyStopEndsComponentsBeforeFailover(t *testing.T) {
+	t.Parallel()
 	l := newLeaseLab(t)
 	l.startComponents(treeOwner)
 	l.Node(1).Exec(l.cfgtool, "--unload", amfService)

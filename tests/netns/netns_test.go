@@ -1,48 +1,19 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
 import (
 	"fmt"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
 )
 
-func TestMain(m *testing.M) {
-	os.Exit(Stage(func() int {
-		if ok, _ := Supported(); ok {
-			if err := ProvideTools("corosync-quorumtool", "corosync-cfgtool", "corosync-cmapctl", "corosync-cpgtool"); err != nil {
-				fmt.Fprintln(os.Stderr, err)
-				return 1
-			}
-		}
-		return m.Run()
-	}))
-}
-
-// kinds are the daemons that every scenario runs on: the C daemon shows that
-// the scenario is sound.
-var kinds = []struct {
-	name string
-	get  func(testing.TB) Daemon
-}{
-	{"c", func(testing.TB) Daemon { return CDaemon() }},
-	{"go", GoDaemon},
-}
-
-func eachDaemon(t *testing.T, f func(t *testing.T, d Daemon)) {
-	for _, k := range kinds {
-		t.Run(k.name, func(t *testing.T) {
-			Need(t, "corosync-quorumtool")
-			f(t, k.get(t))
-		})
-	}
-}
-
 // Two nodes form, part, merge:  n1 ---- br ---- n2
 func TestTwoNodes(t *testing.T) {
+	t.Parallel()
 	for _, tr := range []string{UDPU, UDP, Knet} {
 		t.Run(tr, func(t *testing.T) {
 			eachDaemon(t, func(t *testing.T, d Daemon) {
@@ -62,6 +33,7 @@ func TestTwoNodes(t *testing.T) {
 
 // Three nodes through every way to lose one:  n1, n2, n3 on one switch
 func TestThreeNodes(t *testing.T) {
+	t.Parallel()
 	eachDaemon(t, func(t *testing.T, d Daemon) {
 		SkipControl(t, d)
 		c := New(t, Options{Nodes: 3, Daemon: d})
@@ -72,11 +44,11 @@ func TestThreeNodes(t *testing.T) {
 		c.Node(3).Start()
 		c.WaitRing(15 * time.Second)
 
-		begin := time.Now()
+		logged := len(c.Node(1).ReadLog())
 		c.Node(2).Stop()
 		c.WaitRing(15*time.Second, 1, 3)
-		if took := time.Since(begin); took > 3*time.Second {
-			t.Errorf("an orderly leave took %v, as if it had been a crash", took)
+		if log := c.Node(1).ReadLog()[logged:]; strings.Contains(log, "Failed to receive the leave message") {
+			t.Errorf("an orderly leave was taken for a crash:\n%s", log)
 		}
 		c.Node(2).Start()
 		c.WaitRing(15 * time.Second)
@@ -103,6 +75,7 @@ func TestThreeNodes(t *testing.T) {
 
 // Three nodes under load through all faults, judged by what the group saw.
 func TestHistories(t *testing.T) {
+	t.Parallel()
 	for _, tr := range []string{UDPU, UDP, Knet} {
 		t.Run(tr, func(t *testing.T) {
 			t.Parallel()
@@ -118,6 +91,7 @@ func TestHistories(t *testing.T) {
 
 // A C daemon that ends in a way that it is known for is started again, as its unit would.
 func TestKnownEnd(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync")
 	c := New(t, Options{Nodes: 1, Daemon: CDaemon()})
 	c.Start()

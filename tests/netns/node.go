@@ -5,7 +5,6 @@ package netns
 import (
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // host provides the namespaces and files of a node, and runs commands in it.
@@ -194,17 +194,7 @@ func (n *Node) WaitLog(re string, offset int, d time.Duration) (string, int) {
 	return match, end
 }
 
-func tail(path string, lines int) string {
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return ""
-	}
-	l := strings.Split(strings.TrimRight(string(b), "\n"), "\n")
-	if len(l) > lines {
-		l = l[len(l)-lines:]
-	}
-	return strings.Join(l, "\n")
-}
+var tail = harness.Tail
 
 // LimitShm gives the node an empty /dev/shm of the given size ("24m"), before anything runs in it. It is no remount: as an
 // ordinary user that is refused, because mount(8) repeats options that hold ids of the outer namespace.

@@ -1,25 +1,25 @@
-//go:build linux
+//go:build system
 
 package netns
 
 import (
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Hosts, a user and a group that only an NSS module knows work at start, on reload, after a live upgrade and in the tools.
 func TestNamesFromNSS(t *testing.T) {
+	t.Parallel()
 	Need(t, "gcc", "getent")
 	const libraries = "LD_LIBRARY_PATH=/etc/corosync"
 	cmapctl := BuildGo(t, "libcorosync-go/cmd/corosync-cmapctl")
 	c := newAddressLab(t, Options{Nodes: 2, Transport: Knet, Tail: "uidgid {\nuid: dbadmin\n}\n"})
 	for _, n := range c.Nodes {
 		module := filepath.Join(n.Dir(), "etc/libnss_lab.so.2")
-		if out, err := exec.Command("gcc", "-shared", "-fPIC", "-o", module, "testdata/nss_lab.c").CombinedOutput(); err != nil {
-			t.Fatalf("gcc: %v\n%s", err, out)
-		}
+		harness.Run(t, "gcc", "-shared", "-fPIC", "-o", module, "testdata/nss_lab.c")
 		c.overlay(n, "nsswitch.conf", "passwd: files lab\ngroup: files lab\nhosts: files lab\n")
 		n.Daemon.Path, n.Daemon.Args = "/usr/bin/env", []string{libraries, n.Daemon.Path, "-f"}
 	}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -12,6 +12,7 @@ import (
 // With the system calls of Linux 4.18, a cluster carries traffic through live upgrades and survives a crash. What needs
 // a pidfd says so.
 func TestOldestKernel(t *testing.T) {
+	t.Parallel()
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	kv := BuildGo(t, "libcorosync-go/component/example/kv")
 	old := withoutSyscalls(t, unix.SYS_PIDFD_SEND_SIGNAL)

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system || timing
 
 package netns
 
@@ -10,19 +10,11 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // doubledMax is how long two nodes of different rings may both say that they are quorate, with a token timeout of a second.
 const doubledMax = time.Second
-
-// settling has the limits for the new rings of a node, for those in the second half, and for the merge after the repair.
-type settling struct {
-	rings, late int
-	whole       time.Duration
-}
-
-// The long tests have the machine to themselves. Among other tests, a node can be silent for a second.
-var quietMachine, busyMachine = settling{3, 0, 2 * time.Second}, settling{6, 2, 10 * time.Second}
 
 // askEvery is the interval in milliseconds at which each node is asked whether it is quorate.
 const askEvery = "150"
@@ -38,12 +30,12 @@ const askEvery = "150"
 //
 // No two nodes of different rings may say for long that they are quorate. The rings settle: on a quiet machine there are at
 // most three new ones, and none in the second half. When the network is whole again there is soon one ring. The C daemon, alone and
-// with three of ours, is measured beside, not judged: COROSYNC_LONG_TESTS=1 runs all, for a minute each.
+// with three of ours, is measured beside, not judged: -tags timing runs all, for a minute each.
 func TestPartialNetworks(t *testing.T) {
-	long := os.Getenv("COROSYNC_LONG_TESTS") != ""
-	last, limits := 14*time.Second, busyMachine
-	if long {
-		last, limits = time.Minute, quietMachine
+	t.Parallel()
+	last := harness.Pick(harness.Timing, 14*time.Second, time.Minute)
+	if harness.Has(harness.Timing) {
+		harness.Admit(t) // the cases run side by side
 	}
 	for _, fault := range []struct {
 		name string
@@ -59,18 +51,18 @@ func TestPartialNetworks(t *testing.T) {
 	} {
 		for _, daemons := range []string{"gggg", "cccc", "gggc"} {
 			t.Run(fault.name+"/"+daemons, func(t *testing.T) {
-				if !long && (fault.long || daemons != "gggg") {
-					t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
+				if fault.long || daemons != "gggg" {
+					harness.Require(t, harness.Timing)
 				}
 				Need(t, "corosync-quorumtool")
 				t.Parallel()
-				partialNetwork(t, daemons, fault.name, fault.cuts, last, limits)
+				partialNetwork(t, daemons, fault.name, fault.cuts, last)
 			})
 		}
 	}
 }
 
-func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time.Duration, limits settling) {
+func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time.Duration) {
 	opt := Options{Nodes: 4}
 	for _, d := range daemons {
 		if d == 'c' {
@@ -119,22 +111,12 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 	if longest > doubledMax {
 		t.Errorf("two nodes of different rings both say for %v that they are quorate", longest)
 	}
-	if most > limits.rings || late > limits.late {
-		t.Errorf("%d new rings, %d of them in the second half; %d and %d are allowed", most, late, limits.rings, limits.late)
-	}
-	if whole > limits.whole {
-		t.Errorf("one ring %v after the network is whole", whole)
-	}
+	harness.Target(t, "new rings", most, 3)
+	harness.Target(t, "new rings in the second half", late, 0)
+	harness.Target(t, "time to merge", whole, 2*time.Second)
 	if name == "pair" && !strings.Contains(said, "node 1 receives no traffic from node 2") {
 		t.Errorf("the map does not name the pair:\n%s", said)
 	}
-}
-
-// Silence makes one node unheard by another: it sends to a hardware address that nobody has. Frames to one address only, so
-// not with multicast.
-func (c *Cluster) Silence(from, to int) {
-	c.t.Helper()
-	c.Node(from).misdirect(c.Node(to))
 }
 
 // Ask starts a program on the node that asks at an interval, in milliseconds, whether it is quorate.

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -39,6 +39,7 @@ func (o operator) waitPending(id int, names, reason string) {
 }
 
 func TestUpgradePending(t *testing.T) {
+	t.Parallel()
 	for _, running := range []string{"current", "release"} {
 		t.Run(running, func(t *testing.T) {
 			o := newOperator(t, 2, GoDaemon(t).Path)
@@ -68,6 +69,7 @@ func TestUpgradePending(t *testing.T) {
 }
 
 func TestServiceUpgradePending(t *testing.T) {
+	t.Parallel()
 	const kvPackage = "libcorosync-go/component/example/kv"
 	o := newOperator(t, 2, GoDaemon(t).Path)
 	kv, installed := BuildGo(t, kvPackage), filepath.Join(o.Dir(), "kv")

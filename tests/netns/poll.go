@@ -21,23 +21,13 @@ const (
 func (c *Cluster) EventuallyLogged(d time.Duration, f func() error) {
 	c.t.Helper()
 	gate := pollGate{deadline: time.Now().Add(d)}
-	for ; ; time.Sleep(pollInterval) {
-		if !gate.due(time.Now(), c.logBytes()) {
-			continue
+	var err error
+	c.Eventually(d, func() error {
+		if gate.due(time.Now(), c.logBytes()) {
+			err = f()
 		}
-		err := f()
-		if err == nil {
-			return
-		}
-		if time.Now().After(gate.deadline) {
-			c.timedOut(d, err)
-		}
-	}
-}
-
-func (c *Cluster) timedOut(d time.Duration, err error) {
-	c.t.Helper()
-	c.t.Fatalf("%7.3f not within %v: %v", time.Since(c.start).Seconds(), d, err)
+		return err
+	})
 }
 
 // logBytes returns the total size of the log files of corosync and Pacemaker.

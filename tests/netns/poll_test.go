@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -8,6 +8,7 @@ import (
 )
 
 func TestPollGate(t *testing.T) {
+	t.Parallel()
 	gate := pollGate{deadline: time.UnixMilli(2000)}
 	for _, step := range []struct {
 		name         string

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -10,49 +10,6 @@ import (
 	"strings"
 	"testing"
 )
-
-// kvCluster runs the example service on some nodes.
-type kvCluster struct {
-	*Cluster
-	kv, cfgtool string
-}
-
-func newKVCluster(t *testing.T, o Options, durable string) kvCluster {
-	kv := BuildGo(t, "libcorosync-go/component/example/kv")
-	o.Daemon, o.TokenMS = GoDaemon(t), 500
-	o.Totem = append(o.Totem, KV{Key: "token_coefficient", Value: "0"})
-	o.Tail = fmt.Sprintf("service {\n\tname: kv\n\tprogram: %s\n\tdurable: %s\n}\n", kv, durable)
-	c := kvCluster{New(t, o), kv, BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
-	c.Start()
-	c.WaitRing(patience)
-	c.waitMembers(o.Nodes, 1)
-	return c
-}
-
-// expect repeats a command until its output contains want.
-func (c kvCluster) expect(id int, want string, argv ...string) {
-	c.t.Helper()
-	c.Eventually(patience, func() error {
-		if out, err := c.Node(id).Try(argv...); !strings.Contains(out, want) || want == "" && err != nil {
-			return fmt.Errorf("node %d: %v: %q (%v), want %q", id, argv[1:], out, err, want)
-		}
-		return nil
-	})
-}
-
-// waitMembers waits until the service runs on a node, and has so many members.
-func (c kvCluster) waitMembers(count, id int) {
-	c.t.Helper()
-	c.Eventually(patience, func() error {
-		out, err := c.Node(id).Try(c.cfgtool, "--components")
-		for line := range strings.Lines(out) {
-			if f := strings.Fields(line); len(f) > 4 && f[0] == "kv" && f[2] == "running" && f[4] == fmt.Sprint(count) {
-				return nil
-			}
-		}
-		return fmt.Errorf("node %d: %s (%v)", id, out, err)
-	})
-}
 
 // set returns when the nodes have the value, and so the state.
 func (c kvCluster) set(value string, ids ...int) {
@@ -87,6 +44,7 @@ func (c kvCluster) wantSetAside(id int, value string) {
 }
 
 func TestPrimary(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]func(*testing.T){
 		"stale": testStaleNode, "empty": testEmptyMajority, "two_node": testTwoNodeDivergence, "durable": testDurable, "disk": testDiskFaults,
 	} {
@@ -202,6 +160,7 @@ func testDiskFaults(t *testing.T) {
 
 // The only holder is stopped while another node is still receiving the state.
 func TestHandOverLastCopy(t *testing.T) {
+	t.Parallel()
 	c := newKVCluster(t, Options{Nodes: 2, Quorum: []KV{{Key: "two_node", Value: "1"}}}, "no")
 	c.Node(2).Exec(c.cfgtool, "--unload", "kv")
 	c.Node(1).Exec("sh", "-ec", `v=$(printf %0120000d 0); for i in $(seq 150); do $0 set $i $v; done`, c.kv)

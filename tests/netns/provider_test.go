@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -10,10 +10,13 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // A program beside the daemon decides about the quorum: the arbiter of the documentation, with a directory that all nodes reach.
 func TestQuorumProvider(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool")
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	arbiter := BuildGo(t, "libcorosync-go/component/example/arbiter")
@@ -213,8 +216,9 @@ func (s *sampler) judge(t *testing.T, what string) {
 
 // The provider of corosync_component(7), as it is printed there.
 func TestQuorumProviderOfManual(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool", "/usr/bin/python3")
-	page, err := os.ReadFile(filepath.Join(moduleRoot(t), "packaging/man/corosync_component.7"))
+	page, err := os.ReadFile(filepath.Join(harness.Top, "packaging/man/corosync_component.7"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -8,6 +8,7 @@ import (
 )
 
 func TestRefusedReloadKeepsKeys(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 2, GoDaemon(t).Path)
 	ring := o.UpAndFormed(patience)
 	before := o.configKeys()
@@ -33,6 +34,7 @@ func TestRefusedReloadKeepsKeys(t *testing.T) {
 }
 
 func TestUpgradeAfterRefusedReloadInRelease(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 2, releasedDaemonPath(t))
 	o.UpAndFormed(patience)
 	o.WaitQuorate(patience, true)
@@ -52,6 +54,7 @@ func TestUpgradeAfterRefusedReloadInRelease(t *testing.T) {
 }
 
 func TestRefresh(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 2, GoDaemon(t).Path)
 	o.UpAndFormed(patience)
 	refresh := []string{"sh", "-c", `"$0" --refresh 2>/dev/null`, o.cfgtool} // as in the unit
@@ -77,6 +80,7 @@ func TestRefresh(t *testing.T) {
 }
 
 func TestReplaceIgnoresPendingEdits(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 1, GoDaemon(t).Path)
 	o.Opt.Totem = []KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}}
 	o.edit()

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -6,10 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // buildFaultyDaemon returns a daemon that fails at the step that /etc/corosync/fault names.
@@ -25,7 +26,7 @@ func buildFaultyDaemon(t *testing.T) string {
 			s.Fail(fmt.Errorf("injected error"))
 		}
 	}()`
-	dir, source := t.TempDir(), filepath.Join(moduleRoot(t), "daemon/node/handover.go")
+	dir, source := t.TempDir(), filepath.Join(harness.Top, "daemon/node/handover.go")
 	text, err := os.ReadFile(source)
 	if !strings.Contains(string(text), signature) {
 		t.Fatalf("%s has no %q: %v", source, signature, err)
@@ -35,15 +36,11 @@ func buildFaultyDaemon(t *testing.T) string {
 		os.WriteFile(dir+"/faulty.go", []byte(strings.Replace(string(text), signature, signature+faults, 1)), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	build := exec.Command("go", "build", "-overlay", dir+"/overlay.json", "-o", dir+"/corosync", "./daemon/cmd/corosync")
-	build.Dir, build.Env = moduleRoot(t), append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	return dir + "/corosync"
+	return harness.Program(t, "daemon/cmd/corosync", "-overlay", dir+"/overlay.json")
 }
 
 func TestReplaceReportsCause(t *testing.T) {
+	t.Parallel()
 	o := newOperator(t, 2, buildFaultyDaemon(t))
 	ring := o.UpAndFormed(patience)
 	for fault, want := range map[string]string{
@@ -63,6 +60,7 @@ func TestReplaceReportsCause(t *testing.T) {
 }
 
 func TestReplacePaths(t *testing.T) {
+	t.Parallel()
 	Need(t, "unshare", "mount")
 	o := newOperator(t, 1, GoDaemon(t).Path)
 	hidden := t.TempDir()

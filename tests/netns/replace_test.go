@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -9,16 +9,15 @@ import (
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Daemons are replaced one after the other, again and again, while every node sends. Nobody notices: no configuration change, no
 // message lost or out of order, no client disconnected.
 func TestReplace(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool")
-	rounds := 4
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
-		rounds = 30
-	}
+	rounds := harness.Pick(harness.Long, 4, 30)
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	for _, ring := range []struct {
 		name string
@@ -66,6 +65,7 @@ func TestReplace(t *testing.T) {
 
 // A replacement that fails, at whatever step, leaves the old daemon serving.
 func TestReplaceFails(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool")
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	successor := BuildGo(t, "tests/netns/testdata/successor")
@@ -99,7 +99,7 @@ func TestReplaceFails(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if x.step == "hangs" && os.Getenv("COROSYNC_LONG_TESTS") == "" {
+		if x.step == "hangs" && !harness.Has(harness.Long) {
 			continue
 		}
 		out, err := n.Try(cfgtool, "--replace", path)

@@ -1,42 +1,19 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// withPlugins is our daemon with the program beside it that has the services of 1.x.
-func withPlugins(t *testing.T) Daemon {
-	dir := t.TempDir()
-	for _, pkg := range []string{"daemon/cmd/corosync", "libcorosync-go/cmd/corosync-plugin"} {
-		if err := os.Link(BuildGo(t, pkg), filepath.Join(dir, filepath.Base(pkg))); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}
-}
-
-// says waits until a program has said something.
-func says(c *Cluster, p *Proc, want string) {
-	c.t.Helper()
-	c.Eventually(patience, func() error {
-		if out := p.Output(); !strings.Contains(out, want) {
-			return fmt.Errorf("want %q, it says %q", want, out)
-		}
-		return nil
-	})
-}
-
 // A program of the documentation gives out numbers on three nodes. One of them dies, or is cut off. No number is given out twice, and the
 // others go on.
 func TestCounter(t *testing.T) {
+	t.Parallel()
 	t.Run("power", func(t *testing.T) { testCounter(t, func(c *Cluster) { c.Node(1).PowerOff() }) })
 	t.Run("cable", func(t *testing.T) { testCounter(t, func(c *Cluster) { c.SetLink(0, 1, false) }) })
 }
@@ -91,6 +68,7 @@ func testCounter(t *testing.T, fail func(*Cluster)) {
 // TestAnsweredWrites: nobody hears node 1 any more. Its daemon still gets the token once, and hands up what it sends then. The number in
 // that message must not be given out: the others do not know of it.
 func TestAnsweredWrites(t *testing.T) {
+	t.Parallel()
 	cfgtool, counter := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), BuildGo(t, "libcorosync-go/ckpt/example/counter")
 	c := New(t, Options{Nodes: 3, Daemon: withPlugins(t)})
 	c.Start()
@@ -159,6 +137,7 @@ func lastNumber(output string) (last int) {
 // Each service is replaced by its next version while a program uses it. Nothing is lost, and nothing comes twice. Before, its clients
 // were cut off.
 func TestReplacedServices(t *testing.T) {
+	t.Parallel()
 	cfgtool, client := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), BuildGo(t, "tests/safclient")
 	c := New(t, Options{Nodes: 2, Daemon: withPlugins(t)})
 	c.Start()
@@ -207,6 +186,7 @@ func TestReplacedServices(t *testing.T) {
 // The SA Forum services outlive nodes. openais 1.1.4 never freed the lock of a dead node, and forgot all locks when an empty
 // node with a low id came.
 func TestSAForumServices(t *testing.T) {
+	t.Parallel()
 	cfgtool, client := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), BuildGo(t, "tests/safclient")
 	c := New(t, Options{Nodes: 3, Daemon: withPlugins(t)})
 	c.Start()

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // safeLab has three nodes. Node 3 can be made to miss the messages of a client, while it still forwards the token.
@@ -98,7 +100,7 @@ func TestSafeDelivery(t *testing.T) {
 	const transitionalFirst = "members 2\nsafe\nmembers 2\n"
 	cClient := func(t *testing.T) string {
 		libraries := BuildLibraries(t)
-		flags := []string{"-Wno-unused-parameter", "-I" + filepath.Join(moduleRoot(t), "include"), "-L" + libraries, "-Wl,--disable-new-dtags,-rpath," + libraries}
+		flags := []string{"-Wno-unused-parameter", "-I" + filepath.Join(harness.Top, "include"), "-L" + libraries, "-Wl,--disable-new-dtags,-rpath," + libraries}
 		return compileC(t, "testdata/safemember.c", flags, []string{"cpg", "evs", "pthread"})
 	}
 	t.Run("go", func(t *testing.T) {

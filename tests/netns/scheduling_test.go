@@ -1,9 +1,8 @@
-//go:build linux
+//go:build system
 
 package netns
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // realTimeCluster returns an encrypted knet cluster with real-time scheduling, not yet started.
@@ -56,6 +56,7 @@ const daemonPIDExpr = "$(cat /run/corosync.pid)"
 
 // The daemon is only as well protected from other real-time processes as its lowest thread.
 func TestAllThreadsAreRealTime(t *testing.T) {
+	t.Parallel()
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	kv := BuildGo(t, "libcorosync-go/component/example/kv")
 	c := realTimeCluster(t, 1)
@@ -73,6 +74,7 @@ func TestAllThreadsAreRealTime(t *testing.T) {
 
 // A new cgroup v1 has no real-time budget, so the daemon must leave it with all its threads.
 func TestLeavesCgroupV1(t *testing.T) {
+	t.Parallel()
 	const root = "/sys/fs/cgroup/cpu"
 	if _, err := os.Stat(root + "/cpu.rt_runtime_us"); err != nil {
 		t.Skip("skip: no cgroup v1 with real-time group scheduling")
@@ -90,6 +92,7 @@ func TestLeavesCgroupV1(t *testing.T) {
 
 // Old kernels lack recent system calls, and the filter of an old systemd hides them.
 func TestWithoutRecentSyscalls(t *testing.T) {
+	t.Parallel()
 	cmapctl := BuildGo(t, "libcorosync-go/cmd/corosync-cmapctl")
 	c := New(t, Options{Nodes: 3, Daemon: GoDaemon(t)})
 	for i, first := range []int{unix.SYS_PIDFD_SEND_SIGNAL, unix.SYS_EPOLL_PWAIT2, unix.SYS_FUTEX_WAITV} {
@@ -107,12 +110,10 @@ func TestWithoutRecentSyscalls(t *testing.T) {
 
 // Daemons that are pinned to one CPU collect garbage all the time under load. The kernel kills one
 // whose thread spins, and a stall of one token timeout changes the ring. Node 2 lacks epoll_pwait2.
-// COROSYNC_SOAK sets the duration.
+// DURATION sets the duration.
 func TestPinnedToOneCPU(t *testing.T) {
-	duration, err := time.ParseDuration(cmp.Or(os.Getenv("COROSYNC_SOAK"), "10s"))
-	if err != nil {
-		t.Fatal("COROSYNC_SOAK:", err)
-	}
+	t.Parallel()
+	duration := harness.Duration(t, 10*time.Second)
 	var allowed unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &allowed); err != nil {
 		t.Fatal(err)

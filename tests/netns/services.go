@@ -5,12 +5,13 @@ package netns
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Install copies executables into dir. Like a package manager, it renames each new file over the old one.
@@ -19,9 +20,7 @@ func Install(t testing.TB, dir string, executables ...string) {
 	for _, executable := range executables {
 		path := filepath.Join(dir, filepath.Base(executable))
 		// A separate process writes the file: a concurrent fork of this one would inherit the descriptor, and cause ETXTBSY.
-		if out, err := exec.Command("cp", executable, path+".new").CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		harness.Run(t, "cp", executable, path+".new")
 		if err := os.Rename(path+".new", path); err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package netns
 
@@ -14,19 +14,7 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-const (
-	runnerPackage = "libcorosync-go/cmd/corosync-plugin"
-	kvPackage     = "libcorosync-go/component/example/kv"
-)
-
 var transferableServices = []string{"clm", "ckpt", "evt", "lck", "msg", "tmr"}
-
-// serviceLab is a single node, so no peer can restore a lost state. Its daemon cannot use /proc/self/map_files.
-type serviceLab struct {
-	*Cluster
-	node         *Node
-	bin, cfgtool string
-}
 
 func newServiceLab(t *testing.T) serviceLab {
 	Need(t, "setpriv")
@@ -59,17 +47,6 @@ func (l serviceLab) install(executable string, tags ...string) string {
 		l.t.Fatal(err)
 	}
 	return path
-}
-
-func (l serviceLab) pid(service string) string {
-	l.t.Helper()
-	for line := range strings.Lines(l.node.Exec(l.cfgtool, "--components")) {
-		if f := strings.Fields(line); f[0] == service {
-			return f[3]
-		}
-	}
-	l.t.Fatalf("%s is not loaded", service)
-	return ""
 }
 
 // refused checks that --replace fails for that reason, and that the old process stays.
@@ -110,6 +87,7 @@ func (l serviceLab) useServices() (progress func()) {
 }
 
 func TestFailedTransferKeepsClients(t *testing.T) {
+	t.Parallel()
 	l := newServiceLab(t)
 	progress := l.useServices()
 	client, runner := BuildGo(t, "tests/safclient"), BuildGo(t, runnerPackage)
@@ -147,6 +125,7 @@ func TestFailedTransferKeepsClients(t *testing.T) {
 
 // The release can receive clients without the capability, but would drop them in the next replacement.
 func TestReleasedServiceWithoutCapability(t *testing.T) {
+	t.Parallel()
 	released := release.Program(t, release.Second, runnerPackage)
 	l := newServiceLab(t)
 	progress := l.useServices()
@@ -161,6 +140,7 @@ func TestReleasedServiceWithoutCapability(t *testing.T) {
 }
 
 func TestRefusedSnapshotKeepsState(t *testing.T) {
+	t.Parallel()
 	l := newServiceLab(t)
 	kv := BuildGo(t, kvPackage)
 	l.node.Exec(l.cfgtool, "--load", "kv", l.install(kv))
@@ -172,6 +152,7 @@ func TestRefusedSnapshotKeepsState(t *testing.T) {
 }
 
 func TestServiceIsNotReplacedWithoutQuorum(t *testing.T) {
+	t.Parallel()
 	l := serviceLab{Cluster: New(t, Options{Nodes: 3, Daemon: withPlugins(t)}), cfgtool: BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
 	l.node = l.Node(1)
 	l.node.Start()
@@ -181,6 +162,7 @@ func TestServiceIsNotReplacedWithoutQuorum(t *testing.T) {
 }
 
 func TestServicesFollowTheDaemon(t *testing.T) {
+	t.Parallel()
 	l := newServiceLab(t)
 	progress := l.useServices()
 	l.node.Exec(l.cfgtool, "--load", "corosync_evs")

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -14,6 +14,7 @@ import (
 // One program sees all nodes from any of them, and finds nothing on a healthy cluster. Then each fault
 // is made on purpose, and named.
 func TestStatus(t *testing.T) {
+	t.Parallel()
 	Need(t, "corosync-quorumtool", "corosync-cfgtool")
 	tool := BuildGo(t, "libcorosync-go/cmd/corosync-status")
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, Daemon: GoDaemon(t)})

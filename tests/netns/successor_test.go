@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package netns
 
@@ -9,6 +9,7 @@ import (
 )
 
 func TestHarnessFollowsSuccessor(t *testing.T) {
+	t.Parallel()
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	c := New(t, Options{Daemon: GoDaemon(t)})
 	n := c.Node(1)

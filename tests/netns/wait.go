@@ -9,11 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-)
 
-// pollInterval is how often a state is asked for. Each question costs a
-// process, and the machine of the continuous integration has two cores.
-const pollInterval = 60 * time.Millisecond
+	"github.com/corosync-go/corosync/tests/await"
+)
 
 // Status is what corosync-quorumtool -s says.
 type Status struct {
@@ -77,17 +75,7 @@ func (n *Node) Status() (Status, error) {
 // error after d.
 func (c *Cluster) Eventually(d time.Duration, f func() error) {
 	c.t.Helper()
-	deadline := time.Now().Add(d)
-	for {
-		err := f()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			c.timedOut(d, err)
-		}
-		time.Sleep(pollInterval)
-	}
+	await.Eventually(c.t, d, f)
 }
 
 // WaitRing waits until the given nodes, or all, report one ring with exactly

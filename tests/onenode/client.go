@@ -7,15 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/tests/netns"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Context is that of a test with the node. Without one the test is skipped.
 func Context(t testing.TB) context.Context {
 	t.Helper()
-	if ok, why := netns.Supported(); !ok {
-		t.Skip(why)
-	}
+	harness.Require(t, harness.Namespaces)
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	t.Cleanup(cancel)
 	return ctx

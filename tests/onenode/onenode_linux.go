@@ -18,6 +18,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/net/machine"
 	"github.com/corosync-go/corosync/daemon/node"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -139,7 +140,10 @@ func Start(cluster string) error {
 			Offload: offload,
 			OnReady: func() { close(ready) },
 			Exit:    func(int) {},
-			Pass:    func(service int, hello []byte, fd int) bool { return services.Pass(service, hello, fd) },
+			Pass: func(service int, hello []byte, fd int) bool {
+				// A test or an example now uses the service host, which was built before the go command began to track files.
+				return harness.DependOnSources() == nil && services.Pass(service, hello, fd)
+			},
 		})
 		if err == nil {
 			services, err = component.New(component.Config{

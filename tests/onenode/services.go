@@ -20,7 +20,7 @@ func Load(services []string) error {
 	if len(services) == 0 {
 		return nil
 	}
-	program, err := netns.Build("libcorosync-go/cmd/corosync-plugin")
+	program, err := netns.Build("lcr/cmd/corosync-plugin")
 	if err != nil {
 		return err
 	}

@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -6,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 func output(t *testing.T, argv ...string) string {
@@ -20,12 +24,9 @@ func output(t *testing.T, argv ...string) string {
 // Each architecture has its packages in both repositories, with a daemon that runs, and with relations that
 // distributions with glibc 2.28 and other package names can satisfy.
 func TestOtherArchitectures(t *testing.T) {
-	long(t)
-	for _, p := range []string{"git", "cpio", "qemu-aarch64", "qemu-ppc64le", "qemu-s390x"} {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("needs %s", p)
-		}
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
+	harness.Require(t, "git", "cpio", "qemu-aarch64", "qemu-ppc64le", "qemu-s390x")
 	dir := t.TempDir()
 	out, err := exec.Command("sh", "-ec", `git clone -q ../.. "$0"; GPG_KEY= make -s -C "$0" package FORMAT= ARCH="arm64 ppc64le s390x"`, dir).CombinedOutput()
 	if err != nil && missingTool.Match(out) {

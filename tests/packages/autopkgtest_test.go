@@ -1,9 +1,13 @@
+//go:build system
+
 package packages
 
 import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // fetchTests leaves a system without cluster software. It has the sources of corosync and of what is tested with it, and the
@@ -43,7 +47,8 @@ var autopkgtests = []struct{ source, test string }{
 // Debian's own tests say of our packages what they say of Debian's. Each runs unchanged in a new system, in which autopkgtest
 // installs what the test asks for.
 func TestAutopkgtest(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	base(t, "bookworm autopkgtest")
 	allowMemlock(t)
 	for _, a := range autopkgtests {

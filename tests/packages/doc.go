@@ -6,7 +6,7 @@
 // The first run makes the base system and the packages, which takes minutes and needs Debian's package registry.
 // COROSYNC_SYSTEMS is the directory that keeps base systems; COROSYNC_PACKAGES has packages that are made already.
 // COROSYNC_RPMS does the same for rpms. Packages of releases are built from the history once, and kept in COROSYNC_SYSTEMS.
-// COROSYNC_LONG_TESTS=1 adds Debian 11 and 13, other architectures, clusters of three, dnf, failed upgrades, rollbacks, the transitional packages
+// -tags long adds Debian 11 and 13, other architectures, clusters of three, dnf, failed upgrades, rollbacks, the transitional packages
 // and the manual's tutorial.
 //
 // The package has tests only.

@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -11,6 +13,7 @@ import (
 // One command, and a running daemon has metrics: the C daemon, then ours. The exporter runs as a user of its own, whom its unit
 // forbids nearly everything.
 func TestExporter(t *testing.T) {
+	t.Parallel()
 	s := start(t, "bookworm", "n1", nil)
 	offer(s)
 	cluster(s, configuration(0))

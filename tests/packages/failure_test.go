@@ -1,8 +1,12 @@
+//go:build system
+
 package packages
 
 import (
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // failAt puts a program that fails at a step of the hand-over in the place of the daemon's executable.
@@ -24,7 +28,8 @@ func upgradeFails(s *system, commands, reason string) {
 }
 
 func TestFailedLiveUpgrade(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	const reinstall = "apt-get install -y --reinstall corosync"
 	s.put("/srv", buildGo(t, "successor", "tests/netns/testdata/successor"))

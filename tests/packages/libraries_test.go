@@ -1,18 +1,23 @@
+//go:build system
+
 package packages
 
 import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Programs that are built with the development packages of one side run on the libraries of the other. The programs are
 // those of tests/capi. Each says what its calls gave, and must say the same four times: built with ours and with the
 // distribution's, on ours and on the distribution's. Their packages, with the relations that dpkg-shlibdeps finds, install too.
 func TestLibraries(t *testing.T) {
+	t.Parallel()
 	for _, suite := range []string{"bookworm", "trixie"} {
 		t.Run(suite, func(t *testing.T) {
-			long(t)
+			harness.Require(t, harness.Long)
 			s := start(t, suite+" development", "n1", nil)
 			offer(s)
 			old := distribution(s)

@@ -1,9 +1,16 @@
+//go:build system
+
 package packages
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
+)
 
 func TestUnpackOrder(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	const daemon, plugin = " /srv/apt/pool/main/corosync_*.deb", " /srv/apt/pool/main/corosync-plugin_*.deb"
 	for _, commands := range []string{
@@ -18,7 +25,8 @@ func TestUnpackOrder(t *testing.T) {
 }
 
 func TestPendingEdits(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	const token = "corosync-cmapctl -g runtime.config.totem.token"
 	s.run("sed -i 's/token: 1000/token: 4000/' /etc/corosync/corosync.conf")
@@ -36,7 +44,8 @@ func TestPendingEdits(t *testing.T) {
 
 // A node that is down for maintenance must not rejoin because a package is installed or upgraded.
 func TestStoppedNodeStaysStopped(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	stopCluster(s)
 	const packages = " corosync corosync-plugin corosync-exporter corosync-notifyd"
@@ -53,7 +62,8 @@ func TestStoppedNodeStaysStopped(t *testing.T) {
 
 // The example service of docs/components.md, under the unit's sandbox.
 func TestServiceFromHomeDirectory(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	const kv, home = "libcorosync-go/component/example/kv", "/home/admin"
 	s.put(home, buildGo(t, "kv", kv))

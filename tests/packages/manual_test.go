@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -6,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/manual"
 )
 
@@ -27,7 +30,8 @@ const offlineApt = `apt-get() {
 // TestManual follows the manual on fresh systems: installation, a first cluster, a Pacemaker resource, a new key, a
 // fourth node that joins and leaves, an upgrade, and rollbacks to the earlier release and to Debian's package. SBD and GFS2 need a kernel of their own; see tests/vm.
 func TestManual(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	base(t, "bookworm manual")
 	repo, err := repository()
 	if err != nil {
@@ -79,7 +83,7 @@ for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
 // nextRelease builds the apt repository of a release that differs from the working tree in version and commit only.
 func nextRelease(t *testing.T) string {
 	dir := t.TempDir()
-	onHost(t, "bash", "-ec", `cd ../..; git ls-files -coz --exclude-standard | tar c --null --ignore-failed-read -T - | tar x -C "$0"
+	harness.Run(t, "bash", "-ec", `cd ../..; git ls-files -coz --exclude-standard | tar c --null --ignore-failed-read -T - | tar x -C "$0"
 export SOURCE_DATE_EPOCH=$(date +%s) COMMIT=next
 cd "$0"; git init -q; nice packaging/packages deb; packaging/packages repo`, dir)
 	return dir + "/dist/apt"

@@ -1,7 +1,9 @@
+//go:build system
+
 package packages
 
 import (
-	"os"
+	"flag"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -10,6 +12,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 const (
@@ -17,9 +21,14 @@ const (
 	ours   = "3.2.0"
 )
 
+var (
+	dist         = flag.String("dist", "", "absolute path of the dist directory of an earlier make package")
+	otherPackage = flag.String("other", "", "our corosync package from another commit, to upgrade to and back")
+)
+
 var repository = sync.OnceValues(func() (string, error) {
-	if dir := os.Getenv("COROSYNC_PACKAGES"); dir != "" {
-		return dir, nil
+	if *dist != "" {
+		return *dist + "/apt", nil
 	}
 	top, err := filepath.Abs("../..")
 	if err != nil {
@@ -135,18 +144,11 @@ func distribution(s *system) string {
 
 func terminal(command string) string { return `script -qec "` + command + `" /dev/null </dev/null` }
 
-func long(t *testing.T) {
-	t.Helper()
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
-}
-
 func suites(t *testing.T, test func(t *testing.T, suite string)) {
 	for _, suite := range []string{"bookworm", "trixie"} {
 		t.Run(suite, func(t *testing.T) {
 			if suite != "bookworm" {
-				long(t)
+				harness.Require(t, harness.Long)
 			}
 			test(t, suite)
 		})
@@ -155,6 +157,7 @@ func suites(t *testing.T, test func(t *testing.T, suite string)) {
 
 // One command puts our daemon under a running cluster, and one the old daemon. Pacemaker comes back by itself.
 func TestSwap(t *testing.T) {
+	t.Parallel()
 	suites(t, func(t *testing.T, suite string) {
 		s := start(t, suite, "n1", nil)
 		offer(s)
@@ -177,7 +180,7 @@ func TestSwap(t *testing.T) {
 		online(s, "n1")
 		newer(s, old)
 		back := "apt-get install -y --allow-downgrades corosync=" + old
-		if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+		if harness.Has(harness.Long) {
 			// The way back with a later release, as docs/upgrading.md has it.
 			s.run("printf 'Package: corosync corosync-notifyd\\nPin: version 3.1.99*\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/corosync")
 			back = "apt-get upgrade -y --allow-downgrades"
@@ -236,7 +239,8 @@ func newer(s *system, old string) {
 
 // Three nodes change to our daemon and back, one at a time, by apt alone. The cluster keeps quorum, and its resource.
 func TestRoll(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	net := newNetwork(t)
 	var nodes [3]*system
 	for i := range nodes {
@@ -268,6 +272,7 @@ func TestRoll(t *testing.T) {
 
 // A node that never had corosync.
 func TestFirst(t *testing.T) {
+	t.Parallel()
 	s := start(t, "bookworm", "n1", nil)
 	offer(s)
 	s.run("apt-get purge -y pacemaker corosync && ! ls /etc/corosync/corosync.conf /var/lib/corosync")
@@ -305,9 +310,7 @@ func TestFirst(t *testing.T) {
 // watchdog of the machine, and serve users that the administrator has admitted.
 func hardened(t *testing.T, s *system) {
 	program := filepath.Join(t.TempDir(), "watchdog")
-	if out, err := exec.Command("go", "build", "-o", program, "./testdata/watchdog").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	harness.Run(t, "go", "build", "-o", program, "./testdata/watchdog")
 	s.put("/srv", program)
 	s.run("set -e; mknod /dev/fuse c 10 229; touch /dev/watchdog; systemd-run -q /srv/watchdog /dev/watchdog /root/fed; until findmnt /dev/watchdog; do sleep 0.1; done")
 	s.run("set -e; printf 'resources {\nwatchdog_device: /dev/watchdog\nwatchdog_timeout: 2\n}\n' >>/etc/corosync/corosync.conf; apt-get install -y corosync")

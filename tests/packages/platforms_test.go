@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -7,11 +9,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // All packages install, and their units start, under the systemd and the glibc of each supported Debian release.
 func TestDebianReleases(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	for _, suite := range []string{"bullseye", "bookworm", "trixie"} {
 		t.Run(suite, func(t *testing.T) {
 			s := start(t, suite, "n1", nil)
@@ -51,6 +56,7 @@ func TestDebianReleases(t *testing.T) {
 
 // The script names all missing tools before it builds anything, and asks only for those of the chosen format.
 func TestMissingTools(t *testing.T) {
+	t.Parallel()
 	path := t.TempDir()
 	for _, name := range []string{"dirname", "uname", "awk", "sed"} {
 		found, err := exec.LookPath(name)

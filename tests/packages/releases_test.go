@@ -1,11 +1,13 @@
+//go:build system
+
 package packages
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -20,13 +22,9 @@ func releasePackages(t *testing.T, commit string) string {
 		return dist
 	}
 	release.Source(t, commit) // skips without history
-	for _, p := range []string{"dh", "mandoc", "apt-ftparchive", "rpmbuild", "createrepo_c"} {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("needs %s to build the packages of %s", p, commit)
-		}
-	}
+	harness.Require(t, "dh", "mandoc", "apt-ftparchive", "rpmbuild", "createrepo_c")
 	// The recipe takes its version and its list of files from git, so it needs a clone.
-	onHost(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
+	harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
 unset ARCH COMMIT GPG_KEY MAKEFLAGS SOURCE_DATE_EPOCH
 nice make package; rm -rf "$2.new"; mv dist "$2.new"; mv "$2.new" "$2"`, t.TempDir(), commit, dist)
 	return dist
@@ -40,19 +38,10 @@ func offerRelease(s *system) {
 	update(s, "release.list")
 }
 
-func onHost(t *testing.T, argv ...string) {
-	t.Helper()
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", argv, err, out)
-	}
-}
-
 // buildGo builds a main package of the working tree under the given name.
 func buildGo(t *testing.T, name, pkg string, flags ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
-	onHost(t, append(append([]string{"go", "build", "-o", path}, flags...), "../../"+pkg)...)
+	harness.Run(t, "cp", harness.Program(t, pkg, flags...), path)
 	return path
 }

@@ -1,7 +1,8 @@
+//go:build system
+
 package packages
 
 import (
-	"os"
 	"strings"
 	"testing"
 )
@@ -9,13 +10,14 @@ import (
 // An upgrade from one release of ours to the next, and back, restarts nothing but the daemon itself: the node stays in its ring, and
 // Pacemaker does not notice. The next release is the same with another number, or the package that COROSYNC_OTHER_PACKAGE names.
 func TestUpgradeOfARunningDaemon(t *testing.T) {
+	t.Parallel()
 	s := start(t, "bookworm", "n1", nil)
 	offer(s)
 	cluster(s, configuration(0))
 	s.run("apt-get install -y corosync")
 	resource(s)
 	online(s, "n1")
-	if other := os.Getenv("COROSYNC_OTHER_PACKAGE"); other != "" {
+	if other := *otherPackage; other != "" {
 		s.put("/srv/next", other)
 		s.run("mv /srv/next/*.deb /srv/next/corosync.deb")
 	} else {

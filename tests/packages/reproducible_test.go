@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -8,17 +10,16 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Two builds of one commit give the same bytes: packages and repositories of both kinds, for both architectures. The second
 // build is in another directory, and compiles all anew.
 func TestReproducible(t *testing.T) {
-	long(t)
-	for _, p := range []string{"git", "dh", "mandoc", "rpmbuild", "apt-ftparchive", "createrepo_c", "x86_64-linux-gnu-gcc", "aarch64-linux-gnu-gcc"} {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("needs %s", p)
-		}
-	}
+	t.Parallel()
+	harness.Require(t, harness.Long)
+	harness.Require(t, "git", "dh", "mandoc", "rpmbuild", "apt-ftparchive", "createrepo_c", "x86_64-linux-gnu-gcc", "aarch64-linux-gnu-gcc")
 	build := func(dir string, environment ...string) map[string]string {
 		t.Helper()
 		cmd := exec.Command("sh", "-ec", `git clone -q ../.. "$0"; cd "$0"; exec packaging/packages all`, dir)

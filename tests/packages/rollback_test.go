@@ -1,8 +1,11 @@
+//go:build system
+
 package packages
 
 import (
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -17,7 +20,8 @@ func keepsVersions(s *system, upgrade string) {
 }
 
 func TestAptRollback(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := runningNode(t)
 	offerRelease(s)
 	const upgrade = "apt-get -y upgrade && apt-get -y dist-upgrade"
@@ -42,6 +46,7 @@ func TestAptRollback(t *testing.T) {
 }
 
 func TestDnfRollback(t *testing.T) {
+	t.Parallel()
 	s := rpmSystem(t)
 	s.put("/srv/release", releasePackages(t, release.Second)+"/dnf")
 	s.run(dnfRepository("ours", "dnf/main") + dnfRepository("ours-release", "release/dnf/main"))

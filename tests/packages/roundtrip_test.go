@@ -1,8 +1,9 @@
+//go:build system
+
 package packages
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -22,7 +24,8 @@ type transaction struct {
 // Three nodes under Pacemaker and load go from the latest release to the working tree and back. With -v, the test
 // reports the pauses; they are meaningful only on an idle machine.
 func TestReleaseRoundTrip(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	nodes := releaseCluster(t)
 	startLoad(t, nodes)
 	var transactions []transaction
@@ -111,11 +114,9 @@ func releaseCluster(t *testing.T) []*system {
 // that is allowed, so that its gaps show the cluster's pauses rather than dpkg's use of the CPU.
 func startLoad(t *testing.T, nodes []*system) {
 	t.Helper()
-	if _, err := os.Stat("/usr/include/corosync/cpg.h"); err != nil {
-		t.Skip("needs libcpg-dev")
-	}
+	harness.Require(t, "/usr/include/corosync/cpg.h")
 	recorder := filepath.Join(t.TempDir(), "recorder")
-	onHost(t, "gcc", "-O2", "-o", recorder, "../netns/testdata/recorder.c", "-lcpg")
+	harness.Run(t, "gcc", "-O2", "-o", recorder, "../netns/testdata/recorder.c", "-lcpg")
 	checkpointer := buildGo(t, "checkpointer", "tests/packages/testdata/checkpointer")
 	for _, n := range nodes {
 		n.put("/srv", recorder)

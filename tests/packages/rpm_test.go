@@ -1,34 +1,31 @@
+//go:build system
+
 package packages
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // rpmSystem boots a system that runs a stand-in for Fedora's corosync, with our repositories in /srv/dnf.
 func rpmSystem(t *testing.T) *system {
 	t.Helper()
-	long(t)
-	for _, p := range []string{"rpmbuild", "createrepo_c"} {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("needs %s", p)
-		}
-	}
+	harness.Require(t, harness.Long)
+	harness.Require(t, "rpmbuild", "createrepo_c")
 	const suite = "bookworm rpm"
 	root := base(t, suite)
 	top, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	ourRepo := os.Getenv("COROSYNC_RPMS")
-	if ourRepo == "" {
+	ourRepo := *dist + "/dnf"
+	if *dist == "" {
 		for _, what := range []string{"rpm", "repo"} {
-			if out, err := exec.Command("nice", "-n", "19", top+"/packaging/packages", what).CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
-			}
+			harness.Run(t, "nice", "-n", "19", top+"/packaging/packages", what)
 		}
 		ourRepo = top + "/dist/dnf"
 	}
@@ -50,9 +47,7 @@ func rpmSystem(t *testing.T) *system {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if out, err := exec.Command("createrepo_c", "-q", fedora).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	harness.Run(t, "createrepo_c", "-q", fedora)
 
 	s := start(t, suite, "n1", nil)
 	s.put("/srv", fedora)
@@ -70,6 +65,7 @@ func dnfRepository(name, path string) string {
 
 // dnf puts our daemon in the place of Fedora's, and back. The packages that need corosync stay, and so does the service.
 func TestDnf(t *testing.T) {
+	t.Parallel()
 	s := rpmSystem(t)
 	state := func(release string) {
 		t.Helper()

@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -71,6 +73,7 @@ func maintainerScript(t *testing.T, name, root string) string {
 }
 
 func TestMaintainerScripts(t *testing.T) {
+	t.Parallel()
 	const (
 		postinst = "corosync.postinst"
 		plugin   = "corosync-plugin.postinst"

@@ -1,14 +1,19 @@
+//go:build system
+
 package packages
 
 import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // TestOptionalServices uses a service in C, libcman and the fencing service with nothing but the debs, under the unit's sandbox.
 func TestOptionalServices(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := start(t, "bookworm services", "n1", nil)
 	offer(s)
 	stopCluster(s)

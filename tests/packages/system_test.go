@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -13,6 +15,9 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 //go:embed testdata/*.sh
@@ -44,19 +49,9 @@ var making sync.Mutex
 // base returns a base system, and makes it at the first call on this machine. It is named by its suite and its kind.
 func base(t *testing.T, name string) string {
 	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("needs root: whole systems in namespaces")
-	}
-	if _, err := exec.LookPath("mmdebstrap"); err != nil {
-		t.Skip("needs mmdebstrap to make whole systems")
-	}
-	dir := os.Getenv("COROSYNC_SYSTEMS")
-	if dir == "" {
-		dir = "/var/tmp/corosync-systems"
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		t.Fatal(err)
-	}
+	harness.Require(t, harness.Root, "mmdebstrap")
+	const dir = harness.Systems
+	harness.Must(t, os.MkdirAll(dir, 0o755))
 	making.Lock()
 	defer making.Unlock()
 	suite, kind, special := strings.Cut(name, " ")
@@ -130,6 +125,7 @@ func address(n int) string { return fmt.Sprintf("10.99.0.%d", n) }
 func start(t *testing.T, suite, name string, net *network) *system {
 	t.Helper()
 	b := base(t, suite)
+	harness.Admit(t)
 	layer, err := os.MkdirTemp(filepath.Dir(b), "layer-")
 	if err != nil {
 		t.Fatal(err)
@@ -163,6 +159,7 @@ func start(t *testing.T, suite, name string, net *network) *system {
 		_ = os.RemoveAll(layer)
 	})
 	s := &system{t: t, name: name}
+	t.Cleanup(s.saveLogs)
 	s.await("systemd", 30*time.Second, func() bool {
 		task := fmt.Sprintf("/proc/%d/task/%[1]d/children", cmd.Process.Pid)
 		child, _ := os.ReadFile(task)
@@ -174,9 +171,7 @@ func start(t *testing.T, suite, name string, net *network) *system {
 		net.next++
 		outside := fmt.Sprintf("port%d", net.next)
 		plug := fmt.Sprintf("ip link add %s type veth peer name eth0 netns %s && ip link set %[1]s master switch up", outside, s.pid)
-		if out, err := exec.Command("nsenter", "-t", net.pid, "--net", "sh", "-c", plug).CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
+		harness.Run(t, "nsenter", "-t", net.pid, "--net", "sh", "-c", plug)
 		s.run("ip addr add " + address(net.next) + "/24 dev eth0 && ip link set eth0 up")
 	}
 	s.await("boot", time.Minute, func() bool {
@@ -249,13 +244,15 @@ func names(files []string) []string {
 // await asks until a condition holds.
 func (s *system) await(what string, limit time.Duration, holds func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			state := ""
-			if s.pid != "" {
-				state, _ = s.try("systemctl --no-pager status corosync pacemaker; crm_mon -1; journalctl --no-pager -n 40")
-			}
-			s.t.Fatalf("%s: no %s after %v\n%s", s.name, what, limit, state)
-		}
+	await.Eventually(s.t, limit, await.True(s.name+": "+what, holds))
+}
+
+// saveLogs keeps the journal of a failed test.
+func (s *system) saveLogs() {
+	if s.t.Failed() && s.pid != "" {
+		journal, _ := s.try("journalctl --no-pager; systemctl --no-pager status corosync pacemaker; timeout 10 crm_mon -1")
+		path := filepath.Join(harness.LogDir(s.t), s.name)
+		harness.Must(s.t, os.WriteFile(path, []byte(journal), 0o644))
+		s.t.Log(harness.Tail(path, 100))
 	}
 }

@@ -1,9 +1,12 @@
+//go:build system
+
 package packages
 
 import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -20,7 +23,8 @@ func firstConfiguration() string {
 }
 
 func TestAptTransitional(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	for _, command := range []string{"dist-upgrade", "install corosync"} {
 		t.Run(command, func(t *testing.T) {
 			s := start(t, "bookworm qb", "n1", nil)
@@ -52,6 +56,7 @@ func TestAptTransitional(t *testing.T) {
 }
 
 func TestDnfTransitional(t *testing.T) {
+	t.Parallel()
 	s := rpmSystem(t)
 	s.put("/srv", releasePackages(t, release.First))
 	stopCluster(s)

@@ -1,3 +1,5 @@
+//go:build system
+
 package packages
 
 import (
@@ -5,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // fetchUpgrade leaves a system of Debian 12 that knows the packages of Debian 13, and has those that an upgrade wants.
@@ -15,7 +19,8 @@ apt-get -qq full-upgrade -y --download-only`
 // A node goes from Debian 12 to Debian 13 with our daemon. It is asked nothing, loses nothing that it would not lose with
 // Debian's corosync, and runs its resource afterwards.
 func TestUpgrade(t *testing.T) {
-	long(t)
+	t.Parallel()
+	harness.Require(t, harness.Long)
 	s := start(t, "bookworm upgrade", "n1", nil)
 	cluster(s, configuration(0))
 	resource(s)

@@ -4,13 +4,13 @@
 # networks. Nothing of it is started: corosync's package would otherwise run a
 # one-node cluster on this machine.
 #
-#   install-debian.sh          everything for `make test`
+#   install-debian.sh          everything for `make test-system`
 #   install-debian.sh minimal  without Pacemaker and qdevice
 #   install-debian.sh long     also what `make test-long` needs: RPM tools, QEMU, etcd
 set -eu
 
 if [ "$(id -u)" != 0 ]; then
-    echo "install-debian.sh: needs root; the tests skip what is missing" >&2
+    echo "install-debian.sh: needs root" >&2
     exit 1
 fi
 
@@ -26,13 +26,13 @@ if [ "${1:-}" != minimal ]; then
         corosync-qdevice corosync-qnetd corosync-notifyd corosync-vqsim
         sbd dlm-controld fence-agents pcs logrotate
         mmdebstrap debhelper dpkg-dev apt-utils
-        clang libclang-rt-dev pkg-config
+        clang libclang-rt-dev pkg-config g++ python3 e2fsprogs chromium-headless-shell
         gcc-aarch64-linux-gnu libc6-dev-arm64-cross gcc-powerpc64le-linux-gnu libc6-dev-ppc64el-cross
         gcc-s390x-linux-gnu libc6-dev-s390x-cross
     )
 fi
 if [ "${1:-}" = long ]; then
-    packages+=(rpm createrepo-c qemu-system-{x86,arm,ppc,misc} qemu-utils e2fsprogs cpio kmod etcd-server)
+    packages+=(rpm createrepo-c qemu-system-{x86,arm,ppc,misc} qemu-utils cpio kmod etcd-server)
 fi
 
 missing=()
@@ -54,9 +54,3 @@ export DEBIAN_FRONTEND=noninteractive
 apt-get -o DPkg::Lock::Timeout=120 -qq update
 apt-get -o DPkg::Lock::Timeout=120 -qq install -y --no-install-recommends "${missing[@]}" >/dev/null
 echo "installed: ${missing[*]}"
-
-# For one test, of a web page. It is large, so nothing else depends on it.
-if [ "${1:-}" != minimal ] && ! command -v chromium-headless-shell >/dev/null; then
-    apt-get -o DPkg::Lock::Timeout=120 -qq install -y --no-install-recommends chromium-headless-shell >/dev/null ||
-        echo "no chromium: the test of corosync-status' page will be skipped"
-fi

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package platforms
 
@@ -6,81 +6,13 @@ import (
 	"debug/elf"
 	"go/version"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-const top = "../.."
-
-// architecture has the names of one processor.
-type architecture struct {
-	goarch, debian, gnu string
-	machine             elf.Machine
-}
-
-var (
-	amd64   = architecture{"amd64", "amd64", "x86_64", elf.EM_X86_64}
-	arm64   = architecture{"arm64", "arm64", "aarch64", elf.EM_AARCH64}
-	ppc64le = architecture{"ppc64le", "ppc64el", "powerpc64le", elf.EM_PPC64}
-	s390x   = architecture{"s390x", "s390x", "s390x", elf.EM_S390}
-
-	architectures = []architecture{amd64, arm64, ppc64le, s390x}
-)
-
-func (a architecture) compiler() string { return a.gnu + "-linux-gnu-gcc" }
-
-func need(t *testing.T, programs ...string) {
-	t.Helper()
-	for _, p := range programs {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("skip: %s is not installed", p)
-		}
-	}
-}
-
-func long(t *testing.T) {
-	t.Helper()
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func try(argv ...string) (string, error) {
-	out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput()
-	return string(out), err
-}
-
-func run(t *testing.T, argv ...string) string {
-	t.Helper()
-	out, err := try(argv...)
-	if err != nil {
-		t.Fatalf("%s: %v\n%s", strings.Join(argv, " "), err, out)
-	}
-	return out
-}
-
-// install runs `make install` with the prefix /opt/corosync, and returns its DESTDIR. The low priority spares the tests
-// of other packages, which have timeouts.
-func install(t *testing.T, a architecture, variables ...string) string {
-	t.Helper()
-	need(t, "make", a.compiler())
-	destdir := t.TempDir()
-	run(t, append([]string{"nice", "-n19", "make", "-s", "-C", top, "install", "BUILDDIR=" + t.TempDir(), "DESTDIR=" + destdir, "PREFIX=" + prefix,
-		"SYSCONFDIR=" + prefix + "/etc", "GOARCH=" + a.goarch, "CC=" + a.compiler()}, variables...)...)
-	return destdir
-}
-
-const prefix = "/opt/corosync"
 
 // withoutDWARF halves the link time. The packages are built with this flag too.
 const withoutDWARF = "LDFLAGS=-w"
@@ -109,7 +41,7 @@ func TestCrossCompile(t *testing.T) {
 // firstCall loads the core under QEMU's user mode, and lets it look for a daemon in an empty network namespace.
 func firstCall(t *testing.T, a architecture, dir string) {
 	emulator := "qemu-" + strings.Replace(a.gnu, "powerpc", "ppc", 1)
-	need(t, emulator)
+	harness.Require(t, emulator)
 	needNamespace(t)
 	must(t, os.WriteFile(dir+"/client.c", []byte(client), 0o644))
 	run(t, a.compiler(), "-o", dir+"/client", dir+"/client.c", "-I"+dir+"/include", "-L"+dir+"/lib", "-Wl,-rpath,"+dir+"/lib", "-Wl,-rpath-link,"+dir+"/lib", "-lcpg")
@@ -140,7 +72,7 @@ func checkELF(t *testing.T, a architecture, file string) {
 }
 
 func TestRefuses32Bits(t *testing.T) {
-	need(t, "make")
+	harness.Require(t, "make")
 	for _, argv := range [][]string{
 		{"make", "-s", "-C", top, "BUILDDIR=" + t.TempDir(), "GOARCH=arm"},
 		{"nice", "-n19", "env", "GOARCH=386", "go", "build", top + "/libcorosync-go/qbipc"},
@@ -153,8 +85,8 @@ func TestRefuses32Bits(t *testing.T) {
 
 // The go command downloads the toolchain into GOMODCACHE, where it refuses overlays.
 func TestNextGoRelease(t *testing.T) {
-	long(t)
-	need(t, "make", "gcc")
+	harness.Require(t, harness.Long)
+	harness.Require(t, "make", "gcc")
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")
 	if out, err := try("go", "version"); err != nil {
 		t.Skipf("skip: cannot download the toolchain: %s", out)
@@ -166,5 +98,5 @@ func TestNextGoRelease(t *testing.T) {
 	if out := run(t, "go", "version", build+"/libcorosync-go.so"); !strings.Contains(out, "go1.27.3") {
 		t.Errorf("built with another release: %s", out)
 	}
-	run(t, "env", "-u", "COROSYNC_LONG_TESTS", "go", "test", "-count=1", "-timeout=30m", top+"/tests/capi", top+"/libcorosync-go/core/overlay")
+	run(t, "go", "test", "-tags=cluster,system", "-parallel=8", "-count=1", "-timeout=30m", top+"/tests/capi", top+"/libcorosync-go/core/overlay")
 }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build vm
 
 package platforms
 
@@ -8,12 +8,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/qemu"
 )
 
 // stepTimeout bounds a boot, a command or a wait. It detects hangs and is not a speed target.
@@ -58,27 +59,19 @@ func boot(t *testing.T, id int, img image, wire int, kernelArguments string) *gu
 		network, rng = "virtio-net-ccw", "virtio-rng-ccw"
 	}
 	argv := slices.Concat(emulators[img.arch], []string{
-		"-accel", "tcg", "-m", "2G", "-nodefaults", "-display", "none", "-no-reboot", "-serial", "stdio", "-device", rng,
+		"-accel", "tcg", "-m", "2G", "-serial", "stdio", "-device", rng,
 		"-netdev", "socket,id=wire,fd=3", "-device", fmt.Sprintf("%s,netdev=wire,mac=52:54:00:00:00:%02x", network, id),
 		"-kernel", img.kernel, "-initrd", img.initrd,
 		"-append", "loglevel=2 panic=-1 mitigations=off nosoftlockup console=" + consoles[img.arch] + " " + kernelArguments,
 	}, img.devices)
 	console, output, err := os.Pipe()
 	must(t, err)
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = output, output, []*os.File{os.NewFile(uintptr(wire), "wire")}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	scripts, err := cmd.StdinPipe()
-	must(t, err)
-	must(t, cmd.Start())
+	m := qemu.Start(t, argv, output, os.NewFile(uintptr(wire), "wire"))
 	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
+		qemu.CutPower(m)
 		_ = console.Close()
 	})
-	must(t, output.Close())
-	must(t, cmd.ExtraFiles[0].Close())
-	return &guest{id: id, scripts: scripts, console: console, lines: bufio.NewReader(console)}
+	return &guest{id: id, scripts: m.Stdin, console: console, lines: bufio.NewReader(console)}
 }
 
 func (g *guest) start(t *testing.T, script string) {

@@ -1,14 +1,14 @@
-//go:build linux
+//go:build vm
 
 package platforms
 
 import (
-	"cmp"
-	"crypto/sha256"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/internal/qemu"
 )
 
 // image is what a guest boots: Debian with our installation in its prefix, and the test programs in /test.
@@ -20,12 +20,8 @@ type image struct {
 
 func newImage(t *testing.T, a architecture, suite string) image {
 	t.Helper()
-	long(t)
-	if os.Geteuid() != 0 {
-		t.Skip("skip: needs root to unpack the guest's system")
-	}
-	need(t, emulators[a][0], a.compiler(), "mmdebstrap", "cpio", "depmod")
-	base := cachedBase(t, a, suite)
+	harness.Require(t, emulators[a][0], a.compiler(), "cpio", "depmod")
+	base := qemu.Base(t, "testdata/base.sh", suite, a.debian)
 	root := install(t, a, "RUNTIME=patched")
 	must(t, os.Mkdir(root+"/test", 0o755))
 	lib := root + prefix + "/lib"
@@ -42,24 +38,4 @@ func newImage(t *testing.T, a architecture, suite string) image {
 	img := image{arch: a, kernel: base + "/kernel", initrd: t.TempDir() + "/initrd"}
 	run(t, "sh", "-ec", `cd "$0"; chmod 755 .; { cat "$1"; find init test opt | cpio --quiet -o -H newc; } >"$2"`, root, base+"/initrd", img.initrd)
 	return img
-}
-
-func cachedBase(t *testing.T, a architecture, suite string) string {
-	t.Helper()
-	const script = "testdata/base.sh"
-	recipe, err := os.ReadFile(script)
-	must(t, err)
-	cache, err := filepath.Abs(cmp.Or(os.Getenv("COROSYNC_VM_CACHE"), "/var/cache/corosync-vm"))
-	must(t, err)
-	base := filepath.Join(cache, fmt.Sprintf("initramfs-%s-%s-%.6x", suite, a.debian, sha256.Sum256(recipe)))
-	if _, err := os.Stat(base); err == nil {
-		return base
-	}
-	must(t, os.MkdirAll(cache, 0o755))
-	partial, err := os.MkdirTemp(cache, "partial-")
-	must(t, err)
-	defer func() { _ = os.RemoveAll(partial) }()
-	run(t, "bash", script, suite, a.debian, partial)
-	must(t, os.Rename(partial, base))
-	return base
 }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build system
 
 package platforms
 
@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 const client = `#include <stdio.h>
@@ -34,7 +36,7 @@ func checkClient(t *testing.T, dir, out string) {
 
 // A program finds our libraries in their prefix, also if it has loaded the distribution's libcorosync_common first.
 func TestPrefix(t *testing.T) {
-	need(t, "make", "gcc", "pkg-config")
+	harness.Require(t, "make", "gcc", "pkg-config")
 	needNamespace(t)
 	dir := t.TempDir()
 	run(t, "nice", "-n19", "make", "-s", "-C", top, "install", withoutDWARF, "BUILDDIR="+t.TempDir(), "PREFIX="+dir, "SYSCONFDIR="+dir+"/etc", "LOCALSTATEDIR="+dir+"/var")
@@ -50,7 +52,7 @@ func TestPrefix(t *testing.T) {
 }
 
 func TestInstallWithoutLibraries(t *testing.T) {
-	need(t, "make")
+	harness.Require(t, "make")
 	for _, variables := range [][]string{{"WITH_LIBS=no", "CC=false"}, {"CC=no-such-compiler"}} {
 		dir := t.TempDir()
 		run(t, append([]string{"nice", "-n19", "make", "-s", "-C", top, "install", withoutDWARF, "BUILDDIR=" + t.TempDir(), "DESTDIR=" + dir}, variables...)...)
@@ -67,8 +69,8 @@ func TestInstallWithoutLibraries(t *testing.T) {
 // `go install` builds from an archive without a repository. The test serves one from a directory, and all other modules
 // from the module cache.
 func TestGoInstall(t *testing.T) {
-	long(t)
-	need(t, "git")
+	harness.Require(t, harness.Long)
+	harness.Require(t, "git")
 	const module, release = "github.com/corosync-go/corosync", "v0.1.0"
 	proxy, bin := t.TempDir(), t.TempDir()
 	versions := filepath.Join(proxy, module, "@v")

@@ -2,15 +2,15 @@ package release
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
-	"golang.org/x/sys/unix"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // The released commits.
@@ -48,10 +48,7 @@ func Source(t testing.TB, commit string) string {
 func Installed(t testing.TB, commit string) string {
 	t.Helper()
 	source := Source(t, commit)
-	need(t, "make", "gcc")
-	if _, err := os.Stat("/usr/include/qb/qbhdb.h"); err != nil {
-		t.Skipf("skip: the libraries of %s need the headers of libqb (Debian: libqb-dev)", commit)
-	}
+	harness.Require(t, "make", "gcc", "/usr/include/qb/qbhdb.h")
 	return cached(t, commit+"-install-"+runtime.Version(), func(dir string) error {
 		return run(source, "make", "install", "CC=gcc", "BUILDDIR="+t.TempDir(), "DESTDIR="+dir, "PREFIX=/usr", "LIBDIR=/usr/lib")
 	})
@@ -67,33 +64,19 @@ func Program(t testing.TB, commit, pkg string) string {
 	return filepath.Join(dir, name)
 }
 
-func need(t testing.TB, programs ...string) {
-	t.Helper()
-	for _, p := range programs {
-		if _, err := exec.LookPath(p); err != nil {
-			t.Skipf("skip: %s is not installed, which is needed to build an earlier release", p)
-		}
-	}
-}
-
 func repository(t testing.TB, commit string) string {
 	t.Helper()
-	need(t, "git", "tar")
+	harness.Require(t, "git", "tar")
 	root, err := exec.Command("git", "rev-parse", "--show-toplevel").Output()
-	if err != nil || run("", "git", "cat-file", "-e", commit+"^{commit}") != nil {
+	if err != nil || run(".", "git", "cat-file", "-e", commit+"^{commit}") != nil {
 		t.Skipf("skip: this checkout has no history back to release %s (git fetch --unshallow)", commit)
 	}
 	return strings.TrimSpace(string(root))
 }
 
 func run(dir string, argv ...string) error {
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), BuildEnv...)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w\n%s", strings.Join(argv, " "), err, out)
-	}
-	return nil
+	_, err := harness.Try(slices.Concat([]string{"env", "-C", dir}, BuildEnv, argv)...)
+	return err
 }
 
 // cached returns the cache directory of that name, and calls fill first if it does not exist.
@@ -104,33 +87,8 @@ func cached(t testing.TB, name string, fill func(dir string) error) string {
 		base = t.TempDir()
 	}
 	dir := filepath.Join(base, "corosync-releases", name)
-	if err := create(dir, fill); err != nil {
+	if err := harness.Cache(dir, fill); err != nil {
 		t.Fatal(err)
 	}
 	return dir
-}
-
-func create(dir string, fill func(dir string) error) error {
-	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
-		return err
-	}
-	lock, err := os.Create(dir + ".lock")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = lock.Close() }()
-	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX); err != nil {
-		return fmt.Errorf("lock %s: %w", lock.Name(), err)
-	}
-	if _, err := os.Stat(dir); err == nil {
-		return nil
-	}
-	partial := dir + ".partial"
-	if err := errors.Join(os.RemoveAll(partial), os.Mkdir(partial, 0o755)); err != nil {
-		return err
-	}
-	if err := fill(partial); err != nil {
-		return err
-	}
-	return os.Rename(partial, dir)
 }

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -59,9 +60,4 @@ func startAgent(t *testing.T, w *register.Workload, n *netns.Node) {
 
 func hasLine(text, line string) bool { return slices.Contains(strings.Split(text, "\n"), line) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = harness.Must

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -10,13 +10,14 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
 // TestFencingWithStandardAgent repairs a broken fence.conf during a failure, and then fences with fence_dummy.
 func TestFencingWithStandardAgent(t *testing.T) {
-	skipUnlessLong(t)
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	netns.Need(t, "/usr/sbin/fence_dummy")
 	f := newFencedCluster(t, 2, serviceSections(false)+fenceSection)
@@ -53,7 +54,7 @@ func TestFencingWithStandardAgent(t *testing.T) {
 
 // TestFencingRollback follows docs/fencing.md: it turns fencing off and on in a running cluster, and returns to the latest release.
 func TestFencingRollback(t *testing.T) {
-	skipUnlessLong(t)
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	var released []string
 	for _, pkg := range []string{daemonPackage, pluginPackage} {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -10,13 +10,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
 // TestFencingAMF keeps both sides of a cut waiting for longer than a lease. The active component stays, and the standby takes
 // over only when the active one's node has been fenced. Meanwhile a client fills the queue of the checkpoint service.
 func TestFencingAMF(t *testing.T) {
-	skipUnlessLong(t)
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	const assignment = "active"
 	f := newFencedCluster(t, 2, serviceSections(false)+fenceSection+"service {\nname: openais_amf\n}\n")

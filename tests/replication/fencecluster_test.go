@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 const (
@@ -113,7 +115,7 @@ const labDevice = "agent: " + lab.AgentPath
 // startLoad starts all nodes and their clients, and waits until these make progress.
 func (f *fencedCluster) startLoad() {
 	f.UpAndFormed(recoveryTimeout)
-	f.registers = startWorkload(f.t, f.Cluster, register.Seed(f.t), []int{1, 2})
+	f.registers = startWorkload(f.t, f.Cluster, seed.One(f.t, rand.Uint64N(1e9)), []int{1, 2})
 	for _, n := range f.Nodes {
 		f.startContenders(n)
 	}
@@ -278,12 +280,4 @@ func (f *fencedCluster) awaitIncidents(n *netns.Node, cause string, count int) {
 func incidents(n *netns.Node) string {
 	text, _ := os.ReadFile(filepath.Join(n.Dir(), "lib", ipcmsg.IncidentFile)) // absent at first
 	return string(text)
-}
-
-func longTests() bool { return os.Getenv("COROSYNC_LONG_TESTS") != "" }
-
-func skipUnlessLong(t *testing.T) {
-	if !longTests() {
-		t.Skip("skip: COROSYNC_LONG_TESTS is not set")
-	}
 }

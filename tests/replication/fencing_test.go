@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -12,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/lab"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -19,7 +20,7 @@ import (
 // TestFencingLinkCuts cuts the link of a two-node cluster under load. Each node in turn is the preferred one.
 func TestFencingLinkCuts(t *testing.T) {
 	t.Parallel()
-	if !longTests() {
+	if !harness.Has(harness.Long) {
 		linkCuts(t, 2, false)
 		return
 	}
@@ -245,7 +246,7 @@ func TestFencingTakeover(t *testing.T) {
 
 // TestTwoNodeWithoutFencing shows that the contenders of the other tests would detect a second holder.
 func TestTwoNodeWithoutFencing(t *testing.T) {
-	skipUnlessLong(t)
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	f := newFencedCluster(t, 2, serviceSections(false))
 	f.startLoad()
@@ -261,7 +262,7 @@ func TestTwoNodeWithoutFencing(t *testing.T) {
 
 // TestFencingThroughPacemaker cuts the link of two nodes that have no fence.conf, but a device in Pacemaker.
 func TestFencingThroughPacemaker(t *testing.T) {
-	skipUnlessLong(t)
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	const agent = "/usr/sbin/fence_dummy" // Pacemaker looks for agents only there, so the nodes mount the lab's over one
 	netns.Need(t, "pacemakerd", "stonith_admin", "cibadmin", "crm_mon", agent)

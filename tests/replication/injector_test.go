@@ -1,103 +1,163 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
 import (
-	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-// network stands for the network in a list of targets.
-const network = 0
+const (
+	// longestFault is well above the 2.2 s in which the ring excludes a node.
+	longestFault      = 8 * time.Second
+	shortestPartition = 2 * time.Second
+	// watchdogPause is long enough for the supervisor to kill a paused service.
+	watchdogPause = 18 * time.Second
+)
 
-// injector starts random faults and repairs each after a random time. Each node, and the network, has one fault at a time.
+var choices = []faults.Choice{
+	{Kind: fault.Partition, Weight: 12, Min: shortestPartition, Max: shortestPartition + longestFault},
+	{Kind: fault.Kill, Weight: 6, Max: longestFault},
+	{Kind: fault.Leave, Weight: 6, Max: longestFault},
+	{Kind: fault.Pause, Weight: 6, Max: longestFault},
+	{Kind: fault.PowerOff, Weight: 6, Max: longestFault},
+	{Kind: fault.PauseService, Weight: 5, Max: longestFault},
+	{Kind: fault.PauseService, Weight: 1, Min: watchdogPause, Max: watchdogPause},
+	{Kind: fault.KillService, Weight: 6},
+	{Kind: fault.Replace, Weight: 6},
+	{Kind: fault.ReplaceService, Weight: 6},
+	{Kind: fault.RestartOthers, Weight: 6},
+	{Kind: fault.RestartAll, Weight: 6},
+}
+
+// gap returns the time until the next fault. It either hits the recovery from the previous one, or leaves time for a new ring to
+// form and to acknowledge writes, which later faults must not undo.
+func gap(r *rand.Rand) time.Duration {
+	if r.IntN(2) == 0 {
+		return faults.Below(r, 2*time.Second)
+	}
+	return 3*time.Second + faults.Below(r, 3*time.Second)
+}
+
+// injector applies those faults of a sequence that the service must survive.
 type injector struct {
+	faults.Sequence
 	t        *testing.T
 	cluster  *netns.Cluster
 	workload *register.Workload
 	replicas []int
 	durable  bool
-	random   *rand.Rand
 	cfgtool  string
-
-	active []activeFault
-	counts map[string]int
 }
 
-type activeFault struct {
-	targets []int
-	until   time.Time
-	repair  func() (done bool)
-}
-
-// run injects faults for the given time, and leaves the last ones active.
-func (in *injector) run(d time.Duration) {
-	next := time.Now()
-	for end := next.Add(d); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		in.repairDue(time.Now())
-		if time.Now().After(next) && in.inject(faults[in.random.IntN(len(faults))]) {
-			next = time.Now().Add(in.gap())
-		}
-	}
-}
-
-// gap returns the time until the next fault. It either hits the recovery from the previous one, or leaves time for a new ring to
-// form and to acknowledge writes, which later faults must not undo.
-func (in *injector) gap() time.Duration {
-	if in.random.IntN(2) == 0 {
-		return in.duration(2 * time.Second)
-	}
-	return 3*time.Second + in.duration(3*time.Second)
-}
-
-// inject reports whether the fault was possible.
-func (in *injector) inject(f fault) bool {
-	n := in.cluster.Nodes[in.random.IntN(len(in.cluster.Nodes))]
-	if !f.start(in, n) {
-		return false
-	}
-	in.counts[f.name]++
-	in.t.Logf("%s: %s", time.Now().UTC().Format("15:04:05.000"), f.name)
-	return true
-}
-
-// duration returns a random time below the limit. Short ones are more likely.
-func (in *injector) duration(limit time.Duration) time.Duration {
-	x := in.random.Float64()
-	return time.Duration(x * x * float64(limit))
-}
-
-// hold marks the targets as faulty until repair has succeeded. The first attempt is made after d.
-func (in *injector) hold(d time.Duration, repair func() bool, targets ...int) {
-	in.active = append(in.active, activeFault{targets, time.Now().Add(d), repair})
-}
-
-func (in *injector) healthy(target int) bool {
-	return !slices.ContainsFunc(in.active, func(f activeFault) bool { return slices.Contains(f.targets, target) })
-}
-
-func (in *injector) repairDue(now time.Time) {
-	in.active = slices.DeleteFunc(in.active, func(f activeFault) bool { return now.After(f.until) && f.repair() })
+func (in *injector) checkDaemons() {
 	for _, n := range in.cluster.Nodes {
-		if in.healthy(n.ID) && !n.Running() {
+		if in.Healthy(n.ID) && !n.Running() {
 			in.t.Fatalf("%s: the daemon has exited by itself", n.Name)
 		}
 	}
 }
 
-func (in *injector) repairAll() {
-	in.cluster.Eventually(recoveryTimeout, func() error {
-		if in.repairDue(time.Now().Add(time.Hour)); len(in.active) > 0 {
-			return errors.New("a stop or a replacement has not finished")
-		}
+func (in *injector) possible(kind fault.Kind, n *netns.Node) bool {
+	hasStarted := func() bool { _, err := n.Status(); return err == nil }
+	switch kind {
+	case fault.Kill, fault.PowerOff:
+		return in.mayDestroy(n)
+	case fault.Leave:
+		return in.mayDestroy(n) && hasStarted()
+	case fault.KillService, fault.PauseService: // a pause can destroy a copy too, through the watchdog
+		return len(n.ServicePIDs(register.Service)) > 0 && in.mayDestroy(n)
+	case fault.Replace, fault.ReplaceService:
+		return (kind == fault.Replace || slices.Contains(in.replicas, n.ID)) && hasStarted()
+	case fault.RestartAll, fault.RestartOthers:
+		return in.durable || kind == fault.RestartOthers && in.isWitness(n.ID)
+	}
+	return true
+}
+
+func (in *injector) start(f fault.Fault, r *rand.Rand) faults.Repair {
+	n := in.cluster.Node(f.Node)
+	if !in.possible(f.Kind, n) {
 		return nil
-	})
+	}
+	in.t.Logf("%s: %v", time.Now().UTC().Format("15:04:05.000"), f)
+	switch f.Kind {
+	case fault.KillService: // the supervisor restarts it
+		signalAll(n.ServicePIDs(register.Service), unix.SIGKILL)
+		return func() bool { return true }
+	case fault.PauseService:
+		signalAll(n.ServicePIDs(register.Service), unix.SIGSTOP)
+		return func() bool { signalAll(n.ServicePIDs(register.Service), unix.SIGCONT); return true }
+	case fault.Replace:
+		return in.replace(n)
+	case fault.ReplaceService:
+		return in.replace(n, register.Service)
+	case fault.RestartAll:
+		return in.killExcept(nil, r)
+	case fault.RestartOthers:
+		return in.killExcept(n, r)
+	}
+	repair := in.cluster.Inject(f)
+	if f.Kind == fault.PowerOff && slices.Contains(in.replicas, n.ID) {
+		startAgent(in.t, in.workload, n)
+	}
+	return repair
+}
+
+func signalAll(pids []int, signal unix.Signal) {
+	for _, pid := range pids {
+		_ = unix.Kill(pid, signal) // it may have exited
+	}
+}
+
+// replace runs beside later faults on other nodes. It may fail, for example without quorum, but must not lose the node's copy.
+func (in *injector) replace(n *netns.Node, operands ...string) faults.Repair {
+	result := make(chan string, 1)
+	go func() {
+		result <- fmt.Sprintln(n.TryTimeout(2*recoveryTimeout, "", slices.Concat([]string{in.cfgtool, "--replace"}, operands)...))
+	}()
+	return func() bool {
+		done := len(result) > 0
+		if done {
+			in.t.Logf("%s: --replace %v: %q", n.Name, operands, <-result)
+		}
+		return done
+	}
+}
+
+// killExcept kills daemons and services at the same moment, and restarts each node after its own delay. They form a ring while
+// the survivor, if any, is unreachable.
+func (in *injector) killExcept(survivor *netns.Node, r *rand.Rand) faults.Repair {
+	var ids, pids []int
+	for _, n := range in.cluster.Nodes {
+		if n == survivor {
+			continue
+		}
+		if !in.Healthy(n.ID) {
+			return nil
+		}
+		ids, pids = append(ids, n.ID), append(append(pids, n.Proc().PID()), n.ServicePIDs(register.Service)...)
+	}
+	signalAll(pids, unix.SIGKILL)
+	for _, id := range ids {
+		f := fault.Fault{Kind: fault.Kill, Node: id}
+		in.Hold(f, faults.Below(r, longestFault/2), in.cluster.Inject(f))
+	}
+	if survivor != nil {
+		f := fault.Fault{Kind: fault.Partition, Groups: [][]int{{survivor.ID}, ids}}
+		in.Hold(f, shortestPartition+faults.Below(r, longestFault), in.cluster.Inject(f))
+	}
+	return func() bool { return true }
 }
 
 // mayDestroy reports whether the memory of a node may be destroyed now. In memory mode that needs a witness among the other nodes.
@@ -112,6 +172,6 @@ func (in *injector) mayDestroy(victim *netns.Node) bool {
 // acknowledge a write that begins after the latest fault.
 func (in *injector) isWitness(id int) bool {
 	const timeout = 300 * time.Millisecond
-	return slices.Contains(in.replicas, id) && in.healthy(id) &&
+	return slices.Contains(in.replicas, id) && in.Healthy(id) &&
 		hasLine(in.workload.Status(id, timeout), "state running") && in.workload.Probe(id, timeout) == nil
 }

@@ -1,17 +1,20 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // roundLength is the time between two checks that a healed cluster makes progress.
@@ -34,12 +37,10 @@ var scenarios = []scenario{
 
 // TestLinearizable checks the history of checkpoint clients under overlapping faults, and that the service recovers by itself.
 func TestLinearizable(t *testing.T) {
-	duration, long := 7*time.Second, os.Getenv("COROSYNC_LONG_TESTS") != "" || os.Getenv("COROSYNC_SOAK") != ""
-	if long {
-		duration = register.Duration(t, 2*time.Minute)
-	}
+	t.Parallel()
+	duration := harness.Duration(t, harness.Pick(harness.Long, 7*time.Second, 2*time.Minute))
 	for _, s := range scenarios {
-		if long || !s.long {
+		if harness.Has(harness.Long) || !s.long {
 			t.Run(s.name, func(t *testing.T) {
 				t.Parallel()
 				s.run(t, duration)
@@ -49,7 +50,7 @@ func TestLinearizable(t *testing.T) {
 }
 
 func (s scenario) run(t *testing.T, duration time.Duration) {
-	seed, cfgtool := register.Seed(t), netns.BuildGo(t, cfgtoolPackage)
+	seed, cfgtool := seed.One(t, rand.Uint64N(1e9)), netns.BuildGo(t, cfgtoolPackage)
 	c, replicas := s.start(t)
 	w := startWorkload(t, c, seed, replicas)
 	must(t, w.AwaitProgress(recoveryTimeout))
@@ -61,24 +62,26 @@ func (s scenario) run(t *testing.T, duration time.Duration) {
 			t.Fatalf("node %d: want durable=%t, got status %q", id, s.durable, status)
 		}
 	}
-	in := &injector{
-		t: t, cluster: c, workload: w, replicas: replicas, durable: s.durable, random: rand.New(rand.NewPCG(seed, 0)),
-		cfgtool: cfgtool, counts: map[string]int{},
-	}
+	in := &injector{t: t, cluster: c, workload: w, replicas: replicas, durable: s.durable, cfgtool: cfgtool}
+	in.Sequence = faults.Sequence{Seed: seed, Nodes: s.nodes, Choices: choices, Gap: gap, Start: in.start}
 	var slowest time.Duration
-	for end := time.Now().Add(duration); time.Now().Before(end); {
-		in.run(min(roundLength, time.Until(end)))
-		if s.durable && in.counts["kill all nodes"] == 0 {
-			in.repairAll()
-			must(t, w.AwaitProgress(recoveryTimeout))
-			in.inject(fault{name: "kill all nodes", start: (*injector).killAll})
+	for begin := time.Now(); time.Since(begin) < duration; {
+		for end := min(time.Since(begin)+roundLength, duration); time.Since(begin) < end; time.Sleep(20 * time.Millisecond) {
+			in.checkDaemons()
+			in.Step(time.Since(begin))
 		}
-		in.repairAll()
+		if s.durable && in.Counts[fault.RestartAll] == 0 {
+			c.Eventually(recoveryTimeout, in.RepairAll)
+			must(t, w.AwaitProgress(recoveryTimeout))
+			in.Try(fault.Fault{Kind: fault.RestartAll, Node: 1}, 0, rand.New(rand.NewPCG(seed, 0)))
+		}
+		c.Eventually(recoveryTimeout, in.RepairAll)
+		in.checkDaemons()
 		healed := time.Now()
 		must(t, w.AwaitProgress(recoveryTimeout))
 		slowest = max(slowest, time.Since(healed))
 	}
-	t.Logf("faults: %v; slowest recovery: %v", in.counts, slowest.Round(time.Millisecond))
+	t.Logf("faults: %v; slowest recovery: %v", in.Counts, slowest.Round(time.Millisecond))
 	w.Verify(t, recoveryTimeout)
 	for _, n := range c.Nodes {
 		checkNoPanic(t, n)

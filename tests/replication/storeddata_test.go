@@ -1,4 +1,4 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
@@ -17,6 +17,7 @@ import (
 // TestStoredDataOfRelease starts this tree on the voting records, durable state, incidents and mutes that the latest
 // release wrote, and then the release on those of this tree. All nodes stop in between, so only files carry the data.
 func TestStoredDataOfRelease(t *testing.T) {
+	t.Parallel()
 	var released, current []string
 	for _, pkg := range []string{daemonPackage, cfgtoolPackage, kvPackage, "libcorosync-go/cmd/corosync-status"} {
 		released, current = append(released, release.Program(t, release.Latest, pkg)), append(current, netns.BuildGo(t, pkg))

@@ -1,17 +1,20 @@
-//go:build linux
+//go:build cluster
 
 package replication
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/register"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 const kvPackage = "libcorosync-go/component/example/kv"
@@ -21,6 +24,7 @@ var upgradedServices = map[string]string{register.Service: "corosync-plugin", "o
 
 // TestRollingUpgrade upgrades three nodes from each release under writes, one at a time, and then rolls one back.
 func TestRollingUpgrade(t *testing.T) {
+	t.Parallel()
 	for _, commit := range release.LiveUpgradable() {
 		rollingUpgrades(t, commit)
 	}
@@ -29,15 +33,13 @@ func TestRollingUpgrade(t *testing.T) {
 func rollingUpgrades(t *testing.T, commit string) {
 	t.Run(commit+"/restart", func(t *testing.T) {
 		if commit != release.Second {
-			skipUnlessLong(t) // the protocol is the same, and TestStoredDataOfRelease covers the files
+			harness.Require(t, harness.Long) // the protocol is the same, and TestStoredDataOfRelease covers the files
 		}
 		t.Parallel()
 		rollingUpgrade(t, commit, restartNode)
 	})
 	t.Run(commit+"/live", func(t *testing.T) {
-		if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-			t.Skip("skip: COROSYNC_LONG_TESTS is not set; tests/interop has a shorter live upgrade")
-		}
+		harness.Require(t, harness.Long)
 		if mappings, _ := filepath.Glob("/proc/self/map_files/*"); len(mappings) > 0 {
 			if _, err := os.Stat(mappings[0]); err != nil {
 				t.Skipf("skip: the release needs CAP_CHECKPOINT_RESTORE to hand over coroipc clients: %v", err)
@@ -69,7 +71,7 @@ func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *
 		loadServices(n)
 	}
 	awaitStatus(c, c.Nodes, "state running", "members 3")
-	registers := startWorkload(t, c, register.Seed(t), []int{1, 2, 3})
+	registers := startWorkload(t, c, seed.One(t, rand.Uint64N(1e9)), []int{1, 2, 3})
 	records := startRecords(t, c)
 	step := func(n *netns.Node, executables []string) {
 		netns.Install(t, filepath.Dir(n.Daemon.Path), executables...)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/internal/faults"
@@ -81,7 +82,7 @@ func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 	const rotationsPerChange = 30
 	var rotation time.Duration
 	for _, f := range s.Faults {
-		if f.Kind == faults.Delay || f.Kind == faults.Jitter || f.Kind == faults.Saturated {
+		if f.Kind == fault.Delay || f.Kind == fault.Jitter || f.Kind == fault.Saturated {
 			rotation += 2 * f.Delay
 		}
 	}
@@ -96,7 +97,7 @@ func tooSlow(s faults.Scenario, g faults.Gaps) bool {
 func guaranteesAvailability(s faults.Scenario) bool {
 	healthy := s.Healthy()
 	return 2*len(healthy) > s.Nodes &&
-		!slices.ContainsFunc(s.Faults, func(f faults.Fault) bool { return f.Node == faults.AllNodes }) &&
+		!slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Node == fault.AllNodes }) &&
 		!slices.ContainsFunc(s.CNodes, func(id int) bool { return s.Transport != "knet" || slices.Contains(healthy, id) })
 }
 

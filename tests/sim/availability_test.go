@@ -2,18 +2,17 @@ package sim
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 func TestLastingFaults(t *testing.T) {
-	seeds := uint64(100)
-	if testing.Short() {
-		seeds = 5
-	}
+	seeds := harness.Pick[uint64](harness.System, 5, 100)
 	runSeeds(t, 1, seeds, lastingMode)
 }
 
@@ -42,10 +41,10 @@ func TestRareLastingFaults(t *testing.T) {
 }
 
 // fiveMinutes is a cluster with the default timeouts.
-func fiveMinutes(seed uint64, nodes, size int, f faults.Fault) faults.Scenario {
+func fiveMinutes(seed uint64, nodes, size int, f fault.Fault) faults.Scenario {
 	return faults.Scenario{
 		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: availabilityPeriod,
-		Traffic: faults.Steady(size), Faults: []faults.Fault{f},
+		Traffic: faults.Steady(size), Faults: []fault.Fault{f},
 	}
 }
 
@@ -61,41 +60,39 @@ func available(t *testing.T, s faults.Scenario) (*Result, availability) {
 
 func TestLossyNode(t *testing.T) {
 	t.Parallel()
-	available(t, fiveMinutes(1, 3, 3000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 50}))
-	available(t, fiveMinutes(87, 3, 100_000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 20, Direction: faults.Outbound}))
+	available(t, fiveMinutes(1, 3, 3000, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 50}))
+	available(t, fiveMinutes(87, 3, 100_000, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 20, Direction: fault.Outbound}))
 }
 
 func TestFlappingNode(t *testing.T) {
 	t.Parallel()
-	available(t, fiveMinutes(1, 4, 200, faults.Fault{Kind: faults.Flap, Node: 1, Period: 8 * time.Second, Down: 6 * time.Second}))
-	available(t, fiveMinutes(2, 5, 200, faults.Fault{Kind: faults.Flap, Node: 3, Period: time.Minute, Down: 15 * time.Second}))
+	available(t, fiveMinutes(1, 4, 200, fault.Fault{Kind: fault.Flap, Node: 1, Period: 8 * time.Second, Down: 6 * time.Second}))
+	available(t, fiveMinutes(2, 5, 200, fault.Fault{Kind: fault.Flap, Node: 3, Period: time.Minute, Down: 15 * time.Second}))
 }
 
 // Moderate loss costs neither a stall nor a member, although hardly any large frame arrives whole.
 func TestLossOfFragmentsIsMasked(t *testing.T) {
 	t.Parallel()
-	r, a := available(t, fiveMinutes(1, 3, 60_000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 10}))
+	r, a := available(t, fiveMinutes(1, 3, 60_000, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 10}))
 	if a.Longest > 3*time.Second || r.Rings > 3*3 || r.Faults["quarantine at the end"] > 0 {
 		t.Errorf("%v, %d configurations, %v", a.Gaps, r.Rings, r.Faults)
 	}
 }
 
 func TestAvailabilitySweep(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("takes minutes; set COROSYNC_LONG_TESTS=1")
-	}
-	var list []faults.Fault
+	harness.Require(t, harness.Long)
+	var list []fault.Fault
 	for _, percent := range []int{1, 5, 10, 15, 20, 30, 40, 50, 60, 70, 90} {
-		for _, d := range []faults.Direction{faults.Both, faults.Inbound, faults.Outbound} {
-			list = append(list, faults.Fault{Kind: faults.Loss, Percent: percent, Direction: d})
+		for _, d := range []fault.Direction{fault.Both, fault.Inbound, fault.Outbound} {
+			list = append(list, fault.Fault{Kind: fault.Loss, Percent: float64(percent), Direction: d})
 		}
 	}
 	for _, seconds := range []time.Duration{1, 2, 3, 5, 8, 12, 20, 40, 60} {
 		for _, percent := range []time.Duration{15, 50, 75, 90} {
-			list = append(list, faults.Fault{Kind: faults.Flap, Period: seconds * time.Second, Down: seconds * time.Second * percent / 100})
+			list = append(list, fault.Fault{Kind: fault.Flap, Period: seconds * time.Second, Down: seconds * time.Second * percent / 100})
 		}
 	}
-	seed := env(t, "FIRST", 1)
+	seed := seed.One(t, 1)
 	for i, f := range list {
 		for _, nodes := range []int{3, 5} {
 			for _, size := range []int{200, 3000, 100_000} {
@@ -114,7 +111,7 @@ func TestAvailabilitySweep(t *testing.T) {
 // Of two nodes neither can be quarantined. Upstream's links are too slow to rejoin a node that is back for two seconds.
 func TestFlappingPeerOfTwo(t *testing.T) {
 	t.Parallel()
-	if _, a := available(t, fiveMinutes(1, 2, 200, faults.Fault{Kind: faults.Flap, Node: 2, Period: 8 * time.Second, Down: 6 * time.Second})); a.Stalled > 15*time.Second {
+	if _, a := available(t, fiveMinutes(1, 2, 200, fault.Fault{Kind: fault.Flap, Node: 2, Period: 8 * time.Second, Down: 6 * time.Second})); a.Stalled > 15*time.Second {
 		t.Error(a.Gaps)
 	}
 }
@@ -122,7 +119,7 @@ func TestFlappingPeerOfTwo(t *testing.T) {
 // Probes are far less frequent in a large ring.
 func TestLossyNodeOfMany(t *testing.T) {
 	t.Parallel()
-	s := fiveMinutes(1, 24, 3000, faults.Fault{Kind: faults.Loss, Node: 3, Percent: 70})
+	s := fiveMinutes(1, 24, 3000, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 70})
 	s.Duration, s.Traffic.Interval = time.Minute, time.Second
 	available(t, s)
 }

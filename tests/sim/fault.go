@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -43,36 +44,36 @@ type kind struct {
 	do     func(c *Cluster, h *host, f *Fault) (undo func())
 }
 
-// kinds is set in init, for the functions in it refer to it.
+// kinds is set in init, for the functions in it refer to it. The simulator adds its own to those of the catalogue.
 var kinds []kind
 
 func init() {
 	kinds = []kind{
 		{"rough network", 2, nil, (*Cluster).rough},
 		{"rough direction", 1, (*draw).to, (*Cluster).roughDirection},
-		{"partition", 2, (*draw).groups, (*Cluster).partition},
-		{"cut one way", 1, (*draw).to, (*Cluster).cutOneWay},
+		{string(fault.Partition), 2, (*draw).groups, (*Cluster).partition},
+		{string(fault.Cut), 1, (*draw).to, (*Cluster).cutOneWay},
 		{"cut both ways", 1, (*draw).to, (*Cluster).cutBothWays},
 		{"deaf node", 0.5, nil, (*Cluster).deaf},
 		{"mute node", 0.5, nil, (*Cluster).mute},
 		{"mtu hole", 1, (*draw).hole, (*Cluster).mtuHole},
 		{"short receive queue", 0.5, (*draw).queue, (*Cluster).shortQueue},
-		{"interface down", 0.7, nil, (*Cluster).interfaceDown},
-		{"kill", 1, (*draw).disk, (*Cluster).killNow},
+		{string(fault.InterfaceDown), 0.7, nil, (*Cluster).interfaceDown},
+		{string(fault.Kill), 1, (*draw).disk, (*Cluster).killNow},
 		{"crash at output", 1.5, (*draw).crash, (*Cluster).crashAtOutput},
 		{"crash at frame", 1.5, (*draw).crashAtFrame, (*Cluster).crashAtFrame},
 		{"partition at frame", 1, (*draw).groupsAtFrame, (*Cluster).partitionAtFrame},
 		{"lose frames of a type", 1, (*draw).loss, (*Cluster).loseType},
-		{"pause", 1.5, (*draw).pause, (*Cluster).pause},
+		{string(fault.Pause), 1.5, (*draw).pause, (*Cluster).pause},
 		{"pause at frame", 1, (*draw).pauseAtFrame, (*Cluster).pauseAtFrame},
-		{"leave", 1, (*draw).disk, (*Cluster).leave},
-		{"disk full", 0.3, (*draw).disk, (*Cluster).diskFull},
+		{string(fault.Leave), 1, (*draw).disk, (*Cluster).leave},
+		{string(fault.DiskFull), 0.3, (*draw).disk, (*Cluster).diskFull},
 		{"slow disk", 0.7, (*draw).delay, (*Cluster).slowDisk},
 		{"slow node", 0.5, (*draw).slow, (*Cluster).slowNode},
-		{"clients die", 0.5, nil, (*Cluster).clientsDie},
-		{"restart all", 0.2, (*draw).disk, (*Cluster).restartAll},
+		{string(fault.KillClients), 0.5, nil, (*Cluster).clientsDie},
+		{string(fault.RestartAll), 0.2, (*draw).disk, (*Cluster).restartAll},
 		{"pause all in turn", 0.2, (*draw).pause, (*Cluster).pauseAll},
-		{"reload", 0.3, (*draw).factor, (*Cluster).reload},
+		{string(fault.Reload), 0.3, (*draw).factor, (*Cluster).reload},
 		{"reload a broken file", 0.2, nil, (*Cluster).reloadBroken},
 		{"silence", 0, nil, (*Cluster).silence}, // in partial networks only
 		{"change links", 0, (*draw).links, (*Cluster).changeLinks},

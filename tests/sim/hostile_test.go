@@ -7,7 +7,6 @@ import (
 	"math/rand"
 	"os"
 	"runtime"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +19,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // A hostile peer is a member of the cluster that follows the protocol, so that it gets into every ring, but changes what it
@@ -422,24 +423,8 @@ func hostileScript(seed int64) []byte {
 	return script
 }
 
-// TestHostilePeer: HOSTILE=n makes n runs, HOSTILE_SEED=x the one.
 func TestHostilePeer(t *testing.T) {
-	if s, err := strconv.ParseInt(os.Getenv("HOSTILE_SEED"), 10, 64); err == nil {
-		assault(t, hostileScript(s))
-		return
-	}
-	runs, first := 25, 0
-	if s, err := strconv.Atoi(os.Getenv("HOSTILE")); err == nil {
-		runs = s
-	}
-	if s, err := strconv.Atoi(os.Getenv("HOSTILE_FIRST")); err == nil {
-		first = s
-	}
-	for seed := first; seed < first+runs; seed++ {
-		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { assault(t, hostileScript(int64(seed))) }) {
-			return
-		}
-	}
+	seed.Each(t, 0, harness.Pick[uint64](harness.System, 3, 25), func(t *testing.T, seed uint64) { assault(t, hostileScript(int64(seed))) })
 }
 
 // FuzzHostilePeer is TestHostilePeer with the bytes of a fuzzer.

@@ -3,12 +3,12 @@ package sim
 import (
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
-	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // startLasting starts faults of the catalogue. They last until Heal.
-func (c *Cluster) startLasting(list []faults.Fault) {
+func (c *Cluster) startLasting(list []fault.Fault) {
 	for _, from := range c.hosts {
 		for _, to := range c.hosts {
 			conditions := c.Plan.Calm
@@ -23,42 +23,42 @@ func (c *Cluster) startLasting(list []faults.Fault) {
 	for _, f := range list {
 		c.faults["lasting: "+string(f.Kind)]++
 		c.log(nil, "fault", "%v", f)
-		if f.Node != faults.AllNodes {
+		if f.Node != fault.AllNodes {
 			c.afflict(c.hosts[f.Node-1], f)
 		}
 	}
 }
 
 // degrade adds a fault to the conditions of a path.
-func degrade(c *simnet.Conditions, f faults.Fault) {
+func degrade(c *simnet.Conditions, f fault.Fault) {
 	switch f.Kind {
-	case faults.Loss:
-		c.Loss += (1 - c.Loss) * float64(f.Percent) / 100
-	case faults.Delay:
+	case fault.Loss:
+		c.Loss += (1 - c.Loss) * f.Percent / 100
+	case fault.Delay:
 		c.Delay += f.Delay
-	case faults.Jitter:
+	case fault.Jitter:
 		c.Reorder, c.ReorderBy = 1, c.ReorderBy+f.Delay
-	case faults.Saturated: // the queue is always full, and drops the excess
+	case fault.Saturated: // the queue is always full, and drops the excess
 		c.Delay += f.Delay
-		c.Loss += (1 - c.Loss) * (1 - 100/float64(f.Percent))
+		c.Loss += (1 - c.Loss) * (1 - 100/f.Percent)
 	}
 }
 
 // afflict starts what a fault does to a host.
-func (c *Cluster) afflict(h *host, f faults.Fault) {
+func (c *Cluster) afflict(h *host, f fault.Fault) {
 	switch f.Kind {
-	case faults.Flap:
+	case fault.Flap:
 		c.repeat(f.Period, func() {
 			c.cutAll(h, true, true, true)
 			c.world.After(f.Down, func() { c.cutAll(h, true, true, false) })
 		})
-	case faults.SlowCPU:
+	case fault.SlowCPU:
 		c.repeat(f.Period, func() { c.pauseFor(h, f.Down) })
-	case faults.HungDisk:
+	case fault.HungDisk:
 		h.diskTime = time.Hour
-	case faults.Clone:
+	case fault.Clone:
 		c.startClone(h, f.SameAddress)
-	case faults.Narrow:
+	case fault.Narrow:
 		rate := f.BitsPerSecond / 8
 		link := simnet.Bottleneck{Rate: rate, Limit: max(int(float64(rate)*f.Delay.Seconds()), 2*simnet.DefaultMTU)}
 		h.card.SetBottlenecks(link, link)

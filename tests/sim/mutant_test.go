@@ -11,6 +11,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // forgetful is a ring id store that stores nothing.
@@ -162,9 +163,7 @@ var mutants = []struct {
 
 // Each broken daemon is found out.
 func TestMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("many runs")
-	}
+	harness.Require(t, harness.System)
 	defer func(v bool) { invariants = v }(invariants)
 	invariants = false
 	for _, m := range mutants {

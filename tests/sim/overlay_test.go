@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // A codeMutant is a change in the source of the daemon. All of them are built into one test binary by go's -overlay, so that
@@ -113,10 +115,6 @@ func mutated(source string, mutants []codeMutant) (string, error) {
 // buildMutants builds the test binaries of this package and of others with all mutants in them, by their directories.
 func buildMutants(t *testing.T) map[string]string {
 	t.Helper()
-	tool, err := exec.LookPath("go")
-	if err != nil {
-		t.Skip("no go command to build the mutants with")
-	}
 	root, err := filepath.Abs(daemonDir)
 	if err != nil {
 		t.Fatal(err)
@@ -158,9 +156,7 @@ func buildMutants(t *testing.T) map[string]string {
 		if in != "" {
 			pkg = filepath.Join(root, in)
 		}
-		if out, err := exec.Command(tool, "test", "-c", "-overlay", list, "-o", bin, pkg).CombinedOutput(); err != nil {
-			t.Fatalf("the mutants do not compile: %v\n%s", err, out)
-		}
+		harness.Run(t, "go", "test", "-c", "-overlay", list, "-o", bin, pkg)
 	}
 	return bins
 }
@@ -258,9 +254,7 @@ func (m *codeMutant) hunt(t *testing.T, bin string) string {
 
 // Each change of the daemon's source is found out. Without MUTANTS=all those that take long are left out.
 func TestCodeMutants(t *testing.T) {
-	if testing.Short() {
-		t.Skip("many runs")
-	}
+	harness.Require(t, harness.System)
 	want := os.Getenv(envAll)
 	bins := buildMutants(t)
 	// The binary without an active mutant is the daemon as it is.

@@ -10,6 +10,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // judge is a quorum provider beside a daemon: the majority goes on.
@@ -102,10 +104,7 @@ func failed(v Violation) bool {
 // decision is there when the synchronisation ends.
 func TestQuorumProvider(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(150)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 150)
 	for _, make := range []func(uint64) Plan{NewPlan, NewPartialPlan, NewReplacedPlan} {
 		runSeedsWith(t, seeds/3, make, false)
 	}
@@ -115,17 +114,14 @@ func TestQuorumProvider(t *testing.T) {
 // two parts with quorum, nor does a node go on to say that it has one.
 func TestQuorumProviderFails(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(100)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 100)
 	runSeedsWith(t, seeds, NewPlan, true)
 }
 
 func runSeedsWith(t *testing.T, seeds uint64, plan func(uint64) Plan, faults bool) {
 	t.Helper()
-	first := env(t, "FIRST", 1)
-	for seed := first; seed < first+env(t, "SEEDS", seeds); seed++ {
+	first, seeds := seed.Range(t, 1, seeds)
+	for seed := first; seed < first+seeds; seed++ {
 		for _, v := range withJudges(plan(seed), faults).Violations {
 			if late(v) || faults && failed(v) {
 				continue

@@ -7,12 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
-	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 func onEachTransport(t *testing.T, test func(t *testing.T, p Plan)) {
@@ -141,9 +142,10 @@ func lateNotificationInGather(t *testing.T, c *Cluster, notifier *guardian) {
 }
 
 func TestCloneDoesNotStallTheOthers(t *testing.T) {
-	for seed := range env(t, "CLONES", 4) {
+	first, count := seed.Range(t, 0, 4)
+	for seed := first; seed < first+count; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := fiveMinutes(seed, 3+2*int(seed/9%2), 200, faults.Fault{Kind: faults.Clone, Node: 1 + int(seed/3%3), SameAddress: true})
+			s := fiveMinutes(seed, 3+2*int(seed/9%2), 200, fault.Fault{Kind: fault.Clone, Node: 1 + int(seed/3%3), SameAddress: true})
 			s.Transport = []string{"knet", "udpu", "udp"}[seed%3]
 			available(t, s)
 		})

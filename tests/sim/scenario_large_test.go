@@ -2,18 +2,18 @@ package sim
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Guards large rings against storms of JOINs: many nodes that start at once become one ring, and five that die at once are out in the
 // time that token and consensus take.
 func TestLargeRings(t *testing.T) {
 	sizes := []int{64}
-	if os.Getenv("COROSYNC_LONG_TESTS") != "" {
+	if harness.Has(harness.Long) {
 		sizes = append(sizes, 128, 512)
 	}
 	for _, nodes := range sizes {

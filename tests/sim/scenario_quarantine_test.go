@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/tests/history"
@@ -113,7 +114,7 @@ func TestLossyNodeGivesUpQuorumFirst(t *testing.T) {
 	for i := range 24 {
 		scenario(t, onKnet(3), func(c *Cluster) {
 			from, h := c.micros(c.world.Now()), c.hosts[2]
-			c.startLasting([]faults.Fault{{Kind: faults.Loss, Node: 3, Percent: 60, Direction: faults.Direction(i % 3)}})
+			c.startLasting([]fault.Fault{{Kind: fault.Loss, Node: 3, Percent: 60, Direction: fault.Direction(i % 3)}})
 			c.run(time.Duration(i) * 400 * time.Millisecond)
 			c.cutAll(h, true, true, true)
 			c.run(12 * time.Second)
@@ -194,7 +195,7 @@ func TestRoundTripRises(t *testing.T) {
 	throughput := func(newRing bool) (delivered int) {
 		scenario(t, onKnet(3), func(c *Cluster) {
 			k := c.startTraffic(faults.Steady(100))[0]
-			c.startLasting([]faults.Fault{{Kind: faults.Delay, Node: 3, Delay: 33 * time.Millisecond}})
+			c.startLasting([]fault.Fault{{Kind: fault.Delay, Node: 3, Delay: 33 * time.Millisecond}})
 			if newRing {
 				k.h.proc.loop.Input(k.h.proc.node.Driver().ForceGather)
 			}

@@ -6,7 +6,6 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -14,32 +13,20 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // The profile of allocations costs a run 5 % of its time. -test.memprofilerate turns it on.
 func init() { runtime.MemProfileRate = 0 }
-
-// env is a number from the environment.
-func env(t *testing.T, key string, def uint64) uint64 {
-	t.Helper()
-	s := os.Getenv(key)
-	if s == "" {
-		return def
-	}
-	n, err := strconv.ParseUint(s, 0, 64)
-	if err != nil {
-		t.Fatalf("%s: %v", key, err)
-	}
-	return n
-}
 
 // TestSim runs SEEDS seeds, from FIRST on, or with their log the one that SEED names or the plan in the file PLAN. With PARTIAL=1
 // they are seeds of partial networks, with GUARDIANS=1 the usual ones with guardians, with REPLACE=1 those with daemons that are
 // replaced while they run, with ADMIN=1 those with a configuration that changes, with SAFE=1 those with safe messages.
 func TestSim(t *testing.T) {
 	mode := selectedMode(os.Getenv)
-	if s := os.Getenv("SEED"); s != "" {
-		replay(t, mode.plan(env(t, "SEED", 0)))
+	if seed.Selected() {
+		replay(t, mode.plan(seed.One(t, 0)))
 		return
 	}
 	if s := os.Getenv("PLAN"); s != "" {
@@ -55,56 +42,38 @@ func TestSim(t *testing.T) {
 		replay(t, p)
 		return
 	}
-	seeds := env(t, "SEEDS", defaultSeeds)
-	if testing.Short() {
-		seeds = min(seeds, 30)
-	}
-	runSeeds(t, env(t, "FIRST", 1), seeds, mode)
+	first, seeds := seed.Range(t, 1, harness.Pick[uint64](harness.System, 100, 2000))
+	runSeeds(t, first, seeds, mode)
 }
 
 // TestPartialNetworks is a few seeds of networks that stay partial for minutes.
 func TestPartialNetworks(t *testing.T) {
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 5
-	}
+	seeds := harness.Pick[uint64](harness.System, 5, 60)
 	runSeeds(t, 1, seeds, partialMode)
 }
 
 // TestGuardians lets the guardians of daemons that die speak, at all moments: while rings form, before the daemon comes back and
 // while its last word is still on the way. The usual promises hold.
 func TestGuardians(t *testing.T) {
-	seeds := uint64(100)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 100)
 	runSeeds(t, 1, seeds, guardedMode)
 }
 
 // TestAdministered changes links, keys and the list of nodes at random moments, under all faults. Not all nodes hear of it.
 func TestAdministered(t *testing.T) {
-	seeds := uint64(300)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 300)
 	runSeeds(t, 1, seeds, administeredMode)
 }
 
 // TestReplaced replaces running daemons at random moments, under all faults. Nobody may notice.
 func TestReplaced(t *testing.T) {
-	seeds := uint64(200)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 200)
 	runSeeds(t, 1, seeds, replacedMode)
 }
 
 // TestSafeDelivery mixes safe and agreed messages, under all faults.
 func TestSafeDelivery(t *testing.T) {
-	seeds := uint64(200)
-	if testing.Short() {
-		seeds = 10
-	}
+	seeds := harness.Pick[uint64](harness.System, 10, 200)
 	runSeeds(t, 1, seeds, safeMode)
 }
 
@@ -139,9 +108,6 @@ func cpuTime(t testing.TB) time.Duration {
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
-
-// defaultSeeds is how many seeds plain go test runs.
-const defaultSeeds = 2000
 
 // replay makes one run with its plan and its log on standard output.
 func replay(t *testing.T, plan Plan) {

@@ -1,4 +1,4 @@
-//go:build linux
+//go:build vm
 
 package vm
 
@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // cluster is a set of guests that share a network and three disks.
@@ -26,21 +28,15 @@ func bootCluster(t *testing.T, n int) cluster {
 
 func newCluster(t *testing.T, n int) (c cluster) {
 	img, net := requireImage(t), newNetwork(t)
-	dir, err := os.MkdirTemp(img.cache, "run-")
-	must(t, err)
-	disks := filepath.Join(dir, "disks")
-	must(t, os.Mkdir(disks, 0o700))
+	dir, disks := t.TempDir(), t.TempDir()
 	t.Cleanup(func() {
 		for _, g := range c {
 			g.cutPower()
 		}
-		if !t.Failed() {
-			must(t, os.RemoveAll(dir))
-			return
+		if t.Failed() {
+			c.printLogs(t)
+			must(t, os.CopyFS(harness.LogDir(t), os.DirFS(dir)))
 		}
-		c.printLogs(t)
-		t.Logf("complete logs: %s", dir)
-		must(t, os.RemoveAll(disks))
 	})
 
 	shared := []string{disks + "/gfs2", disks + "/ocfs2", disks + "/sbd"} // vdb, vdc, vdd
@@ -52,7 +48,7 @@ func newCluster(t *testing.T, n int) (c cluster) {
 		g := &guest{id: id, image: img, network: net, sharedDisks: shared}
 		g.dir, g.rootDisk = filepath.Join(dir, g.String()), filepath.Join(disks, g.String())
 		must(t, os.Mkdir(g.dir, 0o755))
-		must(t, runOnHost("qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", img.disk, g.rootDisk))
+		harness.Run(t, "qemu-img", "create", "-f", "qcow2", "-F", "raw", "-b", img.disk, g.rootDisk)
 		g.write(t, "address", g.address())
 		c = append(c, g)
 	}
@@ -62,7 +58,7 @@ func newCluster(t *testing.T, n int) (c cluster) {
 func (c cluster) boot(t *testing.T) {
 	t.Helper()
 	for _, g := range c {
-		g.powerOn(t, accelerator)
+		g.powerOn(t, *accelerator)
 	}
 	for _, g := range c {
 		g.awaitFile(t, "ready")
@@ -114,8 +110,8 @@ func (c cluster) stayAlive(t *testing.T, d time.Duration) {
 func (c cluster) printLogs(t *testing.T) {
 	for _, g := range c {
 		for _, name := range []string{"qemu.log", "console.log", "journal.log", "errors.log"} {
-			if text := g.read(t, name); text != "" {
-				t.Logf("%s, end of %s:\n%s", g, name, tail(text, 20))
+			if text := harness.Tail(g.path(name), 20); text != "" {
+				t.Logf("%s, end of %s:\n%s", g, name, text)
 			}
 		}
 	}

@@ -1,36 +1,43 @@
-//go:build linux
+//go:build vm
 
 package vm
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/await"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/internal/qemu"
 	"github.com/corosync-go/corosync/tests/internal/register"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // guestFaults are scripts that inject a fault into a guest and repair it after $delay seconds. Those for the daemon or the service
 // may find no process, and a replacement is refused without quorum.
-var guestFaults = []struct{ name, script string }{
-	{"isolate", `isolate $delay`},
-	{"isolate", `isolate $delay`},
-	{"kill the daemon", `signal_daemon KILL; sleep $delay; systemctl restart corosync`},
-	{"stop the daemon", `systemctl stop corosync; sleep $delay; systemctl start corosync`},
-	{"pause the daemon", `signal_daemon STOP; sleep $delay; signal_daemon CONT`},
-	{"kill the service", `signal_services KILL`},
-	{"pause the service", `signal_services STOP; sleep $delay; signal_services CONT`},
-	{"replace the daemon", `corosync-cfgtool --replace || true`},
-	{"replace the service", `corosync-cfgtool --replace ` + register.Service + ` || true`},
+var guestFaults = map[fault.Kind]string{
+	fault.Disconnect:     `isolate $delay`,
+	fault.Kill:           `signal_daemon KILL; sleep $delay; systemctl restart corosync`,
+	fault.Leave:          `systemctl stop corosync; sleep $delay; systemctl start corosync`,
+	fault.Pause:          `signal_daemon STOP; sleep $delay; signal_daemon CONT`,
+	fault.KillService:    `signal_services KILL`,
+	fault.PauseService:   `signal_services STOP; sleep $delay; signal_services CONT`,
+	fault.Replace:        `corosync-cfgtool --replace || true`,
+	fault.ReplaceService: `corosync-cfgtool --replace ` + register.Service + ` || true`,
 }
 
 // TestDurableCheckpoints checks that durable checkpoints are linearizable across overlapping faults and power cuts of all guests.
 // The state directory is on the guest's ext4 root disk, so a power cut loses whatever is only in the guest's page cache.
 func TestDurableCheckpoints(t *testing.T) {
 	c := bootCluster(t, 3)
-	duration, seed := register.Duration(t, 5*time.Minute), register.Seed(t)
+	duration, seed := harness.Duration(t, 5*time.Minute), seed.One(t, rand.Uint64N(1e9))
 	random := rand.New(rand.NewPCG(seed, 0))
 	c.configure(t, "transport: knet\n", "service {\nname: "+register.Service+"\ndurable: yes\n}\n")
 	w := register.Start(register.Options{Seed: seed, Nodes: []int{1, 2, 3}, Timeout: 10 * time.Second, Pause: 30 * time.Millisecond})
@@ -44,12 +51,10 @@ func TestDurableCheckpoints(t *testing.T) {
 
 	cuts := 0
 	for end := time.Now().Add(duration); time.Now().Before(end); cuts++ {
-		jobs := c.injectFaults(t, random, min(time.Duration(20+random.IntN(40))*time.Second, time.Until(end)))
+		sequence := c.injectFaults(t, random.Uint64(), min(time.Duration(20+random.IntN(40))*time.Second, time.Until(end)))
 		// Every other power cut hits a healthy cluster, in which writes are certain to be in flight.
 		if cuts%2 == 0 {
-			for g, job := range jobs {
-				g.finish(t, job)
-			}
+			await.Eventually(t, stepTimeout, sequence.RepairAll)
 			step(t, "all faults are repaired")
 			must(t, w.AwaitProgress(stepTimeout))
 			c.stayAlive(t, time.Duration(1000+random.IntN(2000))*time.Millisecond)
@@ -74,23 +79,28 @@ func (c cluster) startRegisters(t *testing.T, w *register.Workload) {
 	step(t, "all guests accept writes")
 }
 
-// injectFaults gives each guest one fault at a time, and returns the jobs of the last ones, which may still be active.
-func (c cluster) injectFaults(t *testing.T, random *rand.Rand, d time.Duration) map[*guest]string {
-	t.Helper()
-	jobs := map[*guest]string{}
-	for end := time.Now().Add(d); time.Now().Before(end); c.stayAlive(t, time.Duration(random.IntN(6000))*time.Millisecond) {
-		g := c[random.IntN(len(c))]
-		if job := jobs[g]; job != "" {
-			if !g.has(job + ".status") {
-				continue
-			}
-			g.finish(t, job)
-		}
-		fault, delay := guestFaults[random.IntN(len(guestFaults))], 1+random.IntN(12)
-		step(t, fmt.Sprintf("%s: %s, delay %d s", g, fault.name, delay))
-		jobs[g] = g.start(t, fmt.Sprintf("delay=%d; %s", delay, fault.script))
+// injectFaults returns a sequence whose last faults may still be active.
+func (c cluster) injectFaults(t *testing.T, seed uint64, d time.Duration) *faults.Sequence {
+	s := &faults.Sequence{Seed: seed, Nodes: len(c), Gap: func(r *rand.Rand) time.Duration { return faults.Below(r, 9*time.Second) }}
+	for _, kind := range append(slices.Sorted(maps.Keys(guestFaults)), fault.Disconnect) {
+		s.Choices = append(s.Choices, faults.Choice{Kind: kind, Weight: 1})
 	}
-	return jobs
+	s.Start = func(f fault.Fault, r *rand.Rand) faults.Repair {
+		g, delay := c[f.Node-1], 1+r.IntN(12)
+		step(t, fmt.Sprintf("%v, delay %d s", f, delay))
+		job := g.start(t, fmt.Sprintf("delay=%d; %s", delay, guestFaults[f.Kind]))
+		return func() bool {
+			done := g.has(job + ".status")
+			if done {
+				g.finish(t, job)
+			}
+			return done
+		}
+	}
+	for begin := time.Now(); time.Since(begin) < d; c.stayAlive(t, 100*time.Millisecond) {
+		s.Step(time.Since(begin))
+	}
+	return s
 }
 
 // powerCycle cuts the power of all guests at the same moment and boots them again. A file that was written just before, without
@@ -100,12 +110,11 @@ func (c cluster) powerCycle(t *testing.T) {
 	const canary = "/var/lib/corosync/unsynced"
 	c.run(t, "echo data >"+canary)
 	step(t, "power cut of all guests")
+	var machines []*qemu.Machine
 	for _, g := range c {
-		must(t, g.process.Kill())
+		machines = append(machines, g.Machine)
 	}
-	for _, g := range c {
-		g.cutPower()
-	}
+	qemu.CutPower(machines...)
 	c.boot(t)
 	survivors := strings.Count(strings.Join(c.run(t, "cat "+canary+" || true; rm -f "+canary), " "), "data")
 	if survivors == len(c) {

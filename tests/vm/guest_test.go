@@ -1,17 +1,20 @@
-//go:build linux
+//go:build vm
 
 package vm
 
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/internal/qemu"
 )
 
 // stepTimeout bounds a boot, a command or a wait. It detects hangs and is not a speed target.
@@ -26,11 +29,9 @@ type guest struct {
 	rootDisk    string
 	sharedDisks []string
 
-	process *os.Process
-	off     chan struct{} // closed when process has exited
-	jobs    io.Writer
-	serial  *os.File // the host's end of /dev/virtio-ports/workload
-	lastJob int
+	*qemu.Machine          // nil before the first boot
+	serial        *os.File // the host's end of /dev/virtio-ports/workload
+	lastJob       int
 }
 
 func (g *guest) String() string          { return fmt.Sprintf("node%d", g.id) }
@@ -72,7 +73,7 @@ func (g *guest) start(t *testing.T, script string) (job string) {
 	g.lastJob++
 	job = fmt.Sprintf("job%03d", g.lastJob)
 	g.write(t, job, script)
-	_, err := fmt.Fprintln(g.jobs, job)
+	_, err := fmt.Fprintln(g.Stdin, job)
 	must(t, err)
 	return job
 }
@@ -106,7 +107,7 @@ func (g *guest) awaitFile(t *testing.T, name string) {
 
 func (g *guest) checkAlive(t *testing.T) {
 	t.Helper()
-	if g.isOff() {
+	if g.IsOff() {
 		t.Fatalf("%s reset or stopped unexpectedly", g)
 	}
 	if errs := g.read(t, "errors.log"); errs != "" {
@@ -116,23 +117,7 @@ func (g *guest) checkAlive(t *testing.T) {
 
 // poll reports whether the condition became true within the limit.
 func poll(limit time.Duration, done func() bool) bool {
-	for deadline := time.Now().Add(limit); !done(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			return false
-		}
-	}
-	return true
+	return await.Poll(limit, await.True("", done)) == nil
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// tail returns the last n lines of text.
-func tail(text string, n int) string {
-	lines := strings.Split(strings.TrimSpace(text), "\n")
-	return strings.Join(lines[max(0, len(lines)-n):], "\n")
-}
+var must = harness.Must

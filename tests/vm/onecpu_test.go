@@ -1,14 +1,14 @@
-//go:build linux
+//go:build vm
 
 package vm
 
 import (
-	"cmp"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // TestOneCPU runs independent scenarios that share the boot of two guests.
@@ -48,10 +48,7 @@ func testRealTimeNeighbour(t *testing.T, c cluster) {
 // testSoak looks for stalls during garbage collection, when the threads of the Go runtime wait for each
 // other. The cluster has the default timeouts.
 func testSoak(t *testing.T, c cluster) {
-	duration, err := time.ParseDuration(cmp.Or(os.Getenv("COROSYNC_SOAK"), "3m"))
-	if err != nil || duration <= 0 {
-		t.Fatalf("COROSYNC_SOAK is %q, want a positive duration such as 30m", os.Getenv("COROSYNC_SOAK"))
-	}
+	duration := harness.Duration(t, 3*time.Minute)
 	c.run(t, `mkdir -p /run/systemd/system/corosync.service.d
 		printf '%s\n' '[Service]' 'Environment=GOGC=1 GODEBUG=gctrace=1' StandardError=append:/run/gctrace \
 			>/run/systemd/system/corosync.service.d/gc.conf
@@ -73,7 +70,7 @@ func testSoak(t *testing.T, c cluster) {
 		must(t, err)
 		progress := g.read(t, "soak.progress")
 		rounds := strings.Count(progress, "\n")
-		t.Logf("%s: %d rounds, %s, %d garbage collections", g, rounds, tail(progress, 1), collections)
+		t.Logf("%s: %d rounds, %s, %d garbage collections", g, rounds, harness.Tail(g.path("soak.progress"), 1), collections)
 		if want := rounds/10 + 1; collections < want {
 			t.Errorf("%s: the load must cause at least %d garbage collections", g, want)
 		}

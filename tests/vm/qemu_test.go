@@ -1,41 +1,44 @@
-//go:build linux
+//go:build vm
 
 package vm
 
 import (
+	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/internal/qemu"
 )
 
 // accelerator is "kvm" or "tcg", or empty until selectAccelerator has run.
-var accelerator = os.Getenv("COROSYNC_VM_ACCEL")
+var accelerator = flag.String("accel", "", "kvm or tcg; by default kvm if a guest boots with it")
 
 // selectAccelerator tries to boot a guest with KVM. The presence of /dev/kvm proves little: under some
 // kinds of nested virtualization a stock kernel hangs, or is slower than under emulation.
 func selectAccelerator(t *testing.T) {
-	switch accelerator {
+	switch *accelerator {
 	case "kvm", "tcg":
 		return
 	case "":
 	default:
-		t.Fatalf("COROSYNC_VM_ACCEL is %q, want kvm or tcg", accelerator)
+		t.Fatalf("-accel is %q, want kvm or tcg", *accelerator)
 	}
 	const limit = 20 * time.Second
 	g := newCluster(t, 1)[0]
 	g.powerOn(t, "kvm")
 	defer g.cutPower()
-	poll(limit, func() bool { return g.has("ready") || g.isOff() })
+	poll(limit, func() bool { return g.has("ready") || g.IsOff() })
 	if g.has("ready") {
-		accelerator = "kvm"
+		*accelerator = "kvm"
 		t.Log("using KVM")
 	} else {
-		accelerator = "tcg"
-		t.Logf("using software emulation: no guest booted with KVM within %v %s", limit, tail(g.read(t, "qemu.log"), 1))
+		*accelerator = "tcg"
+		t.Logf("using software emulation: no guest booted with KVM within %v %s", limit, harness.Tail(g.path("qemu.log"), 1))
 	}
 }
 
@@ -44,28 +47,9 @@ func (g *guest) powerOn(t *testing.T, accel string) {
 	must(t, os.RemoveAll(g.path("ready")))
 	port, err := g.network.newPort()
 	must(t, err)
-	defer func() { _ = port.Close() }()
 	log, err := os.Create(g.path("qemu.log"))
 	must(t, err)
-	defer func() { _ = log.Close() }()
-
-	serial := g.newSerialPort(t)
-	defer func() { _ = serial.Close() }()
-
-	cmd := exec.Command(qemu, g.qemuArguments(accel)...)
-	cmd.Stderr = log
-	cmd.ExtraFiles = []*os.File{port, serial}
-	// With autogroup scheduling, a separate session gives each guest its own share of a busy host.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
-	g.jobs, err = cmd.StdinPipe()
-	must(t, err)
-	must(t, cmd.Start())
-	off := make(chan struct{})
-	g.process, g.off = cmd.Process, off
-	go func() {
-		_ = cmd.Wait() // the logs show why QEMU exited
-		close(off)
-	}()
+	g.Machine = qemu.Start(t, g.qemuArguments(accel), log, port, g.newSerialPort(t))
 }
 
 // newSerialPort sets g.serial and returns QEMU's end of the connection.
@@ -88,7 +72,7 @@ func (g *guest) qemuArguments(accel string) []string {
 		fmt.Sprintf("systemd.unit=agent.service systemd.show_status=error systemd.hostname=%s systemd.machine_id=%032x", g, g.id),
 	}
 	args := []string{
-		"-accel", accel, "-smp", "1", "-m", "1G", "-nodefaults", "-display", "none", "-no-reboot",
+		emulator, "-accel", accel, "-smp", "1", "-m", "1G",
 		"-kernel", g.image.kernel, "-initrd", g.image.initrd, "-append", strings.Join(kernelArguments, " "),
 		"-device", "virtio-rng-pci",
 		"-netdev", "tap,id=net,fd=3", "-device", fmt.Sprintf("virtio-net-pci,netdev=net,romfile=,mac=52:54:00:00:00:%02x", g.id),
@@ -110,26 +94,15 @@ func (g *guest) qemuArguments(accel string) []string {
 
 // cutPower stops the guest at once. Its disks remain.
 func (g *guest) cutPower() {
-	if g.process != nil {
-		_ = g.process.Kill() // fails only if the guest is already off
-		<-g.off
-	}
-}
-
-// isOff reports whether QEMU has exited, which it also does when the guest resets itself.
-func (g *guest) isOff() bool {
-	select {
-	case <-g.off:
-		return true
-	default:
-		return false
+	if g.Machine != nil {
+		qemu.CutPower(g.Machine)
 	}
 }
 
 // awaitReset waits until the guest resets itself, and checks that the kernel has printed the given cause.
 func (g *guest) awaitReset(t *testing.T, limit time.Duration, cause string) {
 	t.Helper()
-	if !poll(limit, g.isOff) {
+	if !poll(limit, g.IsOff) {
 		t.Fatalf("%s did not reset within %v", g, limit)
 	}
 	if !strings.Contains(g.read(t, "console.log"), cause) {

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -289,87 +287,4 @@ func settleReference(ref *reference, started bool) error {
 	}
 	time.Sleep(syncDelay + 5*time.Millisecond)
 	return ref.rest()
-}
-
-// attempts is how often a script is run before a difference counts: on a busy machine the nodes of the C program can
-// be interrupted in ways that the delays tried here do not explain, and timeouts come early or late.
-const attempts = 3
-
-func needReference(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skip: compares with the C program for half a minute")
-	}
-	if _, err := os.Stat(referencePath); err != nil {
-		t.Skipf("no C program to compare with: %v", err)
-	}
-	if _, err := os.Stat("/proc/self/task/" + strconv.Itoa(os.Getpid()) + "/children"); err != nil {
-		t.Skipf("kernel without /proc/PID/task/PID/children: %v", err)
-	}
-}
-
-// compareAll compares scripts, several at a time: both programs mostly sleep.
-func compareAll(t *testing.T, scripts []script) {
-	work := make(chan script)
-	var wg sync.WaitGroup
-	for range 8 {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			for sc := range work {
-				var err error
-				for range attempts {
-					if err = compare(t.TempDir(), sc); err == nil || errors.Is(err, errCrashed) {
-						break
-					}
-				}
-				switch {
-				case errors.Is(err, errCrashed):
-					t.Logf("%s: the C program fails: %v", sc.name, err)
-				case err != nil:
-					t.Errorf("%s: %v", sc.name, err)
-				}
-			}
-		}()
-	}
-	for _, sc := range scripts {
-		work <- sc
-	}
-	close(work)
-	wg.Wait()
-}
-
-// fewScripts is the number of random scripts of an ordinary test.
-const fewScripts = 120
-
-func TestRandomAgainstC(t *testing.T) {
-	t.Parallel()
-	needReference(t)
-	count := fewScripts
-	if v := os.Getenv("COROSYNC_VQSIM_SCRIPTS"); v != "" {
-		n, err := strconv.Atoi(v)
-		if err != nil {
-			t.Fatalf("COROSYNC_VQSIM_SCRIPTS: %v", err)
-		}
-		count = n
-	}
-	seed := uint64(time.Now().UnixNano())
-	if v := os.Getenv("COROSYNC_VQSIM_SEED"); v != "" {
-		n, err := strconv.ParseUint(v, 10, 64)
-		if err != nil {
-			t.Fatalf("COROSYNC_VQSIM_SEED: %v", err)
-		}
-		seed = n
-	}
-	t.Logf("%d scripts, COROSYNC_VQSIM_SEED=%d", count, seed)
-	scripts := make([]script, count)
-	for i := range scripts {
-		scripts[i] = randomScript(rand.New(rand.NewPCG(seed, uint64(i))), fmt.Sprintf("random %d/%d", seed, i))
-	}
-	compareAll(t, scripts)
-}
-
-func TestCorpusAgainstC(t *testing.T) {
-	t.Parallel()
-	needReference(t)
-	compareAll(t, corpus)
 }

@@ -1,3 +1,5 @@
+//go:build system
+
 package stwguard
 
 import (
@@ -91,9 +93,6 @@ func finishesWithin(t *testing.T, timeout time.Duration, program string, args ..
 }
 
 func TestStartEndsStall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the runtime")
-	}
 	program := buildStall(t)
 	const runs = 10 // on a busy machine the monitor thread may end a stall by chance
 	stalls := false

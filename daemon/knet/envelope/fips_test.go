@@ -47,15 +47,3 @@ func TestFIPSMode(t *testing.T) {
 		})
 	}
 }
-
-func TestPureGo(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skip: compiles the standard library's cryptography again")
-	}
-	if out, err := exec.Command("go", "list", "-tags=purego", "-f={{.SFiles}}").CombinedOutput(); err != nil || string(out) != "[]\n" {
-		t.Errorf("assembly in a purego build: %s %v", out, err)
-	}
-	if out, err := exec.Command("go", "test", "-tags=purego", "-vet=off", "-short", "-run=Golden|Many|KnownAnswer").CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
-}

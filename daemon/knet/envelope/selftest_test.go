@@ -3,8 +3,6 @@ package envelope
 import (
 	"crypto/sha512"
 	"errors"
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 )
@@ -41,21 +39,5 @@ func TestNewRunsKnownAnswerTests(t *testing.T) {
 		if _, err := New(c); !errors.Is(err, ErrConfig) || !strings.Contains(err.Error(), "known-answer") {
 			t.Errorf("%s/%s: got %v, want a failed known-answer test", c.Cipher, c.Hash, err)
 		}
-	}
-}
-
-// On s390x the standard library's cipher modes share memory with the block cipher.
-func TestEmulatedS390x(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skip: cross-compiles the standard library")
-	}
-	qemu, err := exec.LookPath("qemu-s390x")
-	if err != nil {
-		t.Skip("skip: qemu-s390x is not installed (Debian: qemu-user)")
-	}
-	cmd := exec.Command("go", "test", "-v", "-vet=off", "-exec", qemu, "-tags=cpacf", "-ldflags=-checklinkname=0", "-run", "CPACF|KnownAnswer|Golden")
-	cmd.Env = append(os.Environ(), "GOARCH=s390x", "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "PASS: TestCPACFGetsKey") {
-		t.Fatalf("%v\n%s", err, out)
 	}
 }

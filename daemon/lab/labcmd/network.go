@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 // The commands that change the network, and what they have in common.
@@ -15,12 +17,12 @@ func (l *lab) cut(r request, say printf) error {
 	w := l.network
 	switch a := r.Nodes[0]; {
 	case len(r.Nodes) == 1:
-		w = w.add(fault{kind: cable, nodes: []int{a}, link: r.Link})
+		w = w.add(fault.Fault{Kind: fault.Disconnect, Node: a, Link: r.Link})
 	default:
 		b := r.Nodes[1]
-		w = w.add(fault{kind: cut, nodes: []int{b, a}, link: r.Link})
+		w = w.add(fault.Fault{Kind: fault.Cut, Node: a, Peer: b, Link: r.Link})
 		if !r.OneWay {
-			w = w.add(fault{kind: cut, nodes: []int{a, b}, link: r.Link})
+			w = w.add(fault.Fault{Kind: fault.Cut, Node: b, Peer: a, Link: r.Link})
 		}
 	}
 	return l.change(w, say)
@@ -45,7 +47,7 @@ func (l *lab) partition(r request, say printf) error {
 	if len(parts) < 2 {
 		return errors.New("one partition contains all nodes; use `heal` to restore the network")
 	}
-	return l.change(l.network.add(fault{kind: partition, parts: parts}), say)
+	return l.change(l.network.add(fault.Fault{Kind: fault.Partition, Groups: parts}), say)
 }
 
 // lose makes nodes lose packets, and watches the ring for a while: nothing has to happen.
@@ -53,7 +55,7 @@ func (l *lab) lose(r request, say printf) error {
 	w := l.network
 	for _, n := range l.nodes {
 		if len(r.Nodes) == 0 || slices.Contains(r.Nodes, n.ID) {
-			w = w.add(fault{kind: loss, nodes: []int{n.ID}, share: r.Percent})
+			w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: n.ID, Percent: r.Percent})
 		}
 	}
 	if r.Percent == 0 || r.Percent == 100 {
@@ -120,9 +122,9 @@ func (l *lab) force(w network, say printf) error {
 func (l *lab) apply() error {
 	split := ""
 	for _, f := range l.network {
-		if f.kind == partition {
-			if split = f.String(); l.applied[0] != split {
-				if err := l.Partition(f.parts...); err != nil {
+		if f.Kind == fault.Partition {
+			if split = describe(f); l.applied[0] != split {
+				if err := l.Partition(f.Groups...); err != nil {
 					return err
 				}
 			}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 // sees makes a view: "1.a 1 2 3 +" is a quorate ring.
@@ -22,7 +24,7 @@ func sees(text string) *view {
 }
 
 func TestRings(t *testing.T) {
-	apart := network{}.add(fault{kind: cut, nodes: []int{1, 2}, link: -1})
+	apart := network{}.add(fault.Fault{Kind: fault.Cut, Node: 2, Peer: 1, Link: -1})
 	for _, x := range []struct {
 		name    string
 		views   map[int]*view
@@ -82,14 +84,14 @@ func TestChange(t *testing.T) {
 func TestNetwork(t *testing.T) {
 	var w network
 	both := func(a, b, link int) {
-		w = w.add(fault{kind: cut, nodes: []int{b, a}, link: link}).add(fault{kind: cut, nodes: []int{a, b}, link: link})
+		w = w.add(fault.Fault{Kind: fault.Cut, Node: a, Peer: b, Link: link}).add(fault.Fault{Kind: fault.Cut, Node: b, Peer: a, Link: link})
 	}
 	both(1, 2, 0)
 	both(1, 2, 0) // again
-	w = w.add(fault{kind: cut, nodes: []int{3, 1}, link: -1})
-	w = w.add(fault{kind: cable, nodes: []int{4}, link: 1})
+	w = w.add(fault.Fault{Kind: fault.Cut, Node: 1, Peer: 3, Link: -1})
+	w = w.add(fault.Fault{Kind: fault.Disconnect, Node: 4, Link: 1})
 	for _, n := range []int{2, 3} {
-		w = w.add(fault{kind: loss, nodes: []int{n}, share: 10})
+		w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: n, Percent: 10})
 	}
 	want := "traffic between nodes 1 and 2 is blocked on link 0\nnode 3 receives no traffic from node 1\nnode 4 is disconnected on link 1\n" +
 		"10% inbound packet loss on nodes: 2 3"
@@ -108,8 +110,8 @@ func TestNetwork(t *testing.T) {
 	if got := fmt.Sprint(w.filter(3, 2, address)); got != "[{b0 100} {b1 100} { 10}]" {
 		t.Error(got)
 	}
-	w = w.add(fault{kind: loss, nodes: []int{2}}).add(fault{kind: loss, nodes: []int{3}})
-	if w = w.add(fault{kind: partition, parts: [][]int{{1}, {2, 3, 4}}}); w.connected(1, 1, 2) || !w.connected(1, 2, 3) || len(w) != 5 {
+	w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 2}).add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 3})
+	if w = w.add(fault.Fault{Kind: fault.Partition, Groups: [][]int{{1}, {2, 3, 4}}}); w.connected(1, 1, 2) || !w.connected(1, 2, 3) || len(w) != 5 {
 		t.Error(w)
 	}
 }

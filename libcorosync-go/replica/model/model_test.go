@@ -1,3 +1,5 @@
+//go:build system
+
 package model
 
 import (
@@ -64,22 +66,6 @@ func TestRule(t *testing.T) {
 		"NODES=3 SESSIONS=2 DURABLE=7",
 		"NODES=3 SERVERS=2 SESSIONS=2",
 		"NODES=4 SESSIONS=1",
-	)
-}
-
-func TestRuleWithLargerBounds(t *testing.T) {
-	if os.Getenv("COROSYNC_LONG_TESTS") == "" {
-		t.Skip("skip: takes minutes; COROSYNC_LONG_TESTS=1 runs it")
-	}
-	checkRule(t, "-O2",
-		"NODES=3 SESSIONS=2 DURABLE=1",
-		"NODES=3 SERVERS=2 SESSIONS=3",
-		"NODES=3 SERVERS=2 SESSIONS=3 DURABLE=3",
-		"NODES=5 SESSIONS=1",
-		"NODES=5 SESSIONS=1 DURABLE=31",
-		"NODES=4 SERVERS=3 SESSIONS=2",
-		"NODES=5 SERVERS=3 SESSIONS=2",
-		"NODES=3 SESSIONS=3",
 	)
 }
 

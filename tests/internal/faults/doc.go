@@ -1,6 +1,5 @@
-// Package faults is the catalogue of lasting faults and traffic patterns that the simulator and the comparison with the
-// C daemon share.
+// Package faults draws random faults from the catalogue in daemon/lab/fault.
 //
-// [Draw] turns a seed into a [Scenario], and [MeasureGaps] rates the deliveries of a run. The package only describes
-// scenarios: it uses no clock, goroutine or file. Node IDs start at 1, and times count from the start of the faults.
+// [Draw] turns a seed into a [Scenario] of lasting faults and traffic, and [MeasureGaps] rates the deliveries of a run.
+// A [Sequence] starts and repairs short, overlapping faults. The package uses no clock, goroutine or file.
 package faults

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 const ms = time.Millisecond
@@ -26,19 +28,19 @@ func Draw(seed uint64) Scenario {
 		slices.Sort(s.CNodes)
 	}
 
-	kinds := append(Kinds(), Loss, Loss, Loss, Flap, Flap)
+	kinds := append(Kinds(), fault.Loss, fault.Loss, fault.Loss, fault.Flap, fault.Flap)
 	first := drawFault(r, pick(r, kinds...), 1+r.IntN(s.Nodes))
-	s.Faults = []Fault{first}
-	if first.Kind == HungDisk {
+	s.Faults = []fault.Fault{first}
+	if first.Kind == fault.HungDisk {
 		// The daemon writes to its disk only when the membership changes.
-		kinds = []Kind{Flap}
+		kinds = []fault.Kind{fault.Flap}
 	}
-	if first.Kind == HungDisk || r.IntN(3) == 0 {
+	if first.Kind == fault.HungDisk || r.IntN(3) == 0 {
 		node := first.Node
-		if node == AllNodes || s.Nodes >= 5 {
+		if node == fault.AllNodes || s.Nodes >= 5 {
 			node = 1 + r.IntN(s.Nodes)
 		}
-		kinds = slices.DeleteFunc(kinds, func(k Kind) bool { return k == first.Kind && (node == first.Node || k == Clone) })
+		kinds = slices.DeleteFunc(kinds, func(k fault.Kind) bool { return k == first.Kind && (node == first.Node || k == fault.Clone) })
 		s.Faults = append(s.Faults, drawFault(r, pick(r, kinds...), node))
 	}
 
@@ -51,35 +53,40 @@ func Draw(seed uint64) Scenario {
 	return s
 }
 
-func drawFault(r *rand.Rand, kind Kind, node int) Fault {
-	f := Fault{Kind: kind, Node: node}
+func drawFault(r *rand.Rand, kind fault.Kind, node int) fault.Fault {
+	f := fault.Fault{Kind: kind, Node: node}
 	switch kind {
-	case Loss:
-		f.Percent = pick(r, 1, 2, 5, 10, 15, 20, 30, 40, 50, 70, 90)
-		f.Direction = pick(r, Both, Inbound, Outbound)
-	case Flap:
+	case fault.Loss:
+		f.Percent = pick[float64](r, 1, 2, 5, 10, 15, 20, 30, 40, 50, 70, 90)
+		f.Direction = pick(r, fault.Both, fault.Inbound, fault.Outbound)
+	case fault.Flap:
 		f.Period = time.Duration(pick(r, 1, 2, 3, 5, 8, 12, 20, 30, 60)) * time.Second
 		f.Down = f.Period * time.Duration(pick(r, 10, 25, 50, 75, 90)) / 100
-	case Delay, Jitter:
+	case fault.Delay, fault.Jitter:
 		f.Delay = pick(r, 5*ms, 15*ms, 33*ms, 75*ms, 150*ms, 300*ms)
-	case Narrow:
+	case fault.Narrow:
 		f.BitsPerSecond = pick(r, 256_000, 1_000_000, 4_000_000, 10_000_000)
 		f.Delay = pick(r, 100*ms, 300*ms, 1000*ms)
-	case Saturated:
+	case fault.Saturated:
 		f.BitsPerSecond = pick(r, 10_000_000, 100_000_000)
 		f.Delay = pick(r, 20*ms, 100*ms, 400*ms)
-		f.Percent = pick(r, 102, 110, 150)
-		f.Direction = pick(r, Both, Inbound, Outbound)
-	case SlowCPU:
+		f.Percent = pick[float64](r, 102, 110, 150)
+		f.Direction = pick(r, fault.Both, fault.Inbound, fault.Outbound)
+	case fault.SlowCPU:
 		f.Period = pick(r, 100*ms, 500*ms, 2000*ms)
 		f.Down = f.Period * time.Duration(pick(r, 50, 80, 95)) / 100
-	case Clone:
+	case fault.Clone:
 		f.SameAddress = r.IntN(2) == 0
 	}
-	if (kind == Loss || kind == Delay || kind == Jitter) && r.IntN(5) == 0 {
-		f.Node, f.Direction = AllNodes, Both
+	if (kind == fault.Loss || kind == fault.Delay || kind == fault.Jitter) && r.IntN(5) == 0 {
+		f.Node, f.Direction = fault.AllNodes, fault.Both
 	}
 	return f
 }
 
 func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
+
+// Kinds returns the classes of lasting faults. Their order decides what a seed draws.
+func Kinds() []fault.Kind {
+	return []fault.Kind{fault.Loss, fault.Flap, fault.Delay, fault.Jitter, fault.Narrow, fault.Saturated, fault.SlowCPU, fault.HungDisk, fault.Clone}
+}

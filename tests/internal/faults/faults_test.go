@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 func TestDrawIsRepeatableAndLeavesAMajority(t *testing.T) {
@@ -22,7 +24,7 @@ func TestDrawIsRepeatableAndLeavesAMajority(t *testing.T) {
 }
 
 func TestHundredSeedsCoverAllKinds(t *testing.T) {
-	seen := map[Kind]int{}
+	seen := map[fault.Kind]int{}
 	for seed := uint64(1); seed <= 100; seed++ {
 		t.Log(seed, Draw(seed))
 		for _, f := range Draw(seed).Faults {
@@ -32,19 +34,6 @@ func TestHundredSeedsCoverAllKinds(t *testing.T) {
 	for _, kind := range Kinds() {
 		if seen[kind] < 3 {
 			t.Errorf("%s occurs %d times", kind, seen[kind])
-		}
-	}
-}
-
-func TestAffects(t *testing.T) {
-	for f, want := range map[Fault][4]bool{
-		{Node: 1}:                      {true, true, false, false},
-		{Node: 1, Direction: Outbound}: {true, false, false, false},
-		{Node: 1, Direction: Inbound}:  {false, true, false, false},
-		{Node: AllNodes}:               {true, true, true, false},
-	} {
-		if got := [4]bool{f.Affects(1, 2), f.Affects(2, 1), f.Affects(2, 3), f.Affects(1, 1)}; got != want {
-			t.Errorf("%#v: got %v, want %v", f, got, want)
 		}
 	}
 }

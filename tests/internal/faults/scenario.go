@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 // Scenario is a cluster, its traffic, and faults that start once the ring has formed and last for Duration.
@@ -16,7 +18,7 @@ type Scenario struct {
 	CNodes    []int         // the nodes of a mixed ring that run the C daemon, ascending
 	Duration  time.Duration
 	Traffic   Traffic
-	Faults    []Fault
+	Faults    []fault.Fault
 }
 
 // Healthy returns the nodes that no fault singles out, in ascending order. In a drawn scenario of three or more nodes
@@ -24,7 +26,7 @@ type Scenario struct {
 func (s Scenario) Healthy() []int {
 	var ids []int
 	for id := 1; id <= s.Nodes; id++ {
-		if !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Node == id }) {
+		if !slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Node == id }) {
 			ids = append(ids, id)
 		}
 	}

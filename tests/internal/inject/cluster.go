@@ -13,6 +13,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -33,7 +34,7 @@ func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
 		opt.Daemons[id-1] = netns.CDaemon()
 	}
 	for _, f := range s.Faults {
-		if f.Kind == faults.Clone {
+		if f.Kind == fault.Clone {
 			opt.Daemons = append(opt.Daemons, opt.Daemons[f.Node-1])
 		}
 	}
@@ -47,7 +48,7 @@ func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
 	}
 	c := &Cluster{Cluster: netns.New(t, opt), scenario: s}
 	for _, n := range c.Members() {
-		inbound, outbound := newShaper(s, n.ID, faults.Inbound), newShaper(s, n.ID, faults.Outbound)
+		inbound, outbound := newShaper(s, n.ID, fault.Inbound), newShaper(s, n.ID, fault.Outbound)
 		if len(inbound.stages)+len(outbound.stages) > 0 {
 			c.insertWire(n, inbound, outbound)
 		}
@@ -78,15 +79,15 @@ func (c *Cluster) StartFaults() (stop func()) {
 	spare := c.Nodes[c.scenario.Nodes:]
 	for _, f := range c.scenario.Faults {
 		switch f.Kind {
-		case faults.Flap:
+		case fault.Flap:
 			down, up := c.carrierSwitch(c.Node(f.Node))
 			running.Go(func() { alternate(ctx, f, down, up) })
-		case faults.SlowCPU:
+		case fault.SlowCPU:
 			daemon := c.Node(f.Node).Proc()
 			running.Go(func() { alternate(ctx, f, daemon.Stop, daemon.Continue) })
-		case faults.HungDisk:
+		case fault.HungDisk:
 			undoAtStop(c.hangDisk(c.Node(f.Node)))
-		case faults.Clone:
+		case fault.Clone:
 			undoAtStop(c.startClone(spare[0], c.Node(f.Node), f.SameAddress))
 			spare = spare[1:]
 		}
@@ -106,7 +107,7 @@ func (c *Cluster) carrierSwitch(n *netns.Node) (down, up func()) {
 }
 
 // alternate follows the period of a fault without drift, and ends with a call of up.
-func alternate(ctx context.Context, f faults.Fault, down, up func()) {
+func alternate(ctx context.Context, f fault.Fault, down, up func()) {
 	sleepUntil := func(t time.Time) {
 		select {
 		case <-ctx.Done():

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
@@ -14,18 +15,18 @@ type shaper struct {
 }
 
 type stage struct {
-	faults.Fault
+	fault.Fault
 	idleAt time.Duration // when a rate-limited link has sent its queue
 }
 
 // newShaper selects the faults for the Inbound or Outbound direction of a node. Faults of all nodes apply at the receiver.
-func newShaper(s faults.Scenario, node int, direction faults.Direction) *shaper {
+func newShaper(s faults.Scenario, node int, direction fault.Direction) *shaper {
 	sh := &shaper{random: rand.New(rand.NewPCG(s.Seed, uint64(node)<<8|uint64(direction)))}
 	for _, f := range s.Faults {
 		switch f.Kind {
-		case faults.Loss, faults.Delay, faults.Jitter, faults.Narrow, faults.Saturated:
-			own := f.Node == node && (f.Direction == faults.Both || f.Direction == direction)
-			if own || f.Node == faults.AllNodes && direction == faults.Inbound {
+		case fault.Loss, fault.Delay, fault.Jitter, fault.Narrow, fault.Saturated:
+			own := f.Node == node && (f.Direction == fault.Both || f.Direction == direction)
+			if own || f.Node == fault.AllNodes && direction == fault.Inbound {
 				sh.stages = append(sh.stages, stage{Fault: f})
 			}
 		}
@@ -48,15 +49,15 @@ func (sh *shaper) arrival(now time.Duration, size int) (time.Duration, bool) {
 
 func (s *stage) pass(random *rand.Rand, now time.Duration, size int) (time.Duration, bool) {
 	switch s.Kind {
-	case faults.Loss:
-		return 0, random.IntN(100) >= s.Percent
-	case faults.Jitter:
+	case fault.Loss:
+		return 0, random.IntN(100) >= int(s.Percent)
+	case fault.Jitter:
 		return time.Duration(random.Int64N(int64(s.Delay) + 1)), true
-	case faults.Narrow:
+	case fault.Narrow:
 		return s.enqueue(now, size)
-	case faults.Saturated:
+	case fault.Saturated:
 		// The other traffic keeps the queue full, and all flows lose the same share.
-		if random.IntN(s.Percent) >= 100 {
+		if random.IntN(int(s.Percent)) >= 100 {
 			return 0, false
 		}
 		wait, ok := s.enqueue(now, size)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
@@ -12,20 +13,20 @@ import (
 func TestShaper(t *testing.T) {
 	const ms, frames = time.Millisecond, 20_000
 	for _, row := range []struct {
-		fault     faults.Fault
+		fault     fault.Fault
 		share     float64
 		meanDelay time.Duration
 	}{
-		{faults.Fault{Kind: faults.Loss, Node: 1, Percent: 30}, 0.7, 0},
-		{faults.Fault{Kind: faults.Loss, Node: faults.AllNodes, Percent: 30}, 0.7, 0},
-		{faults.Fault{Kind: faults.Loss, Node: 1, Percent: 30, Direction: faults.Outbound}, 1, 0},
-		{faults.Fault{Kind: faults.Loss, Node: 2, Percent: 30}, 1, 0},
-		{faults.Fault{Kind: faults.Delay, Node: 1, Delay: 33 * ms}, 1, 33 * ms},
-		{faults.Fault{Kind: faults.Jitter, Node: 1, Delay: 100 * ms}, 1, 50 * ms},
-		{faults.Fault{Kind: faults.Narrow, Node: 1, BitsPerSecond: 1e6, Delay: 100 * ms}, 0.1, 110 * ms},
-		{faults.Fault{Kind: faults.Saturated, Node: 1, BitsPerSecond: 1e8, Delay: 100 * ms, Percent: 125}, 0.8, 100 * ms},
+		{fault.Fault{Kind: fault.Loss, Node: 1, Percent: 30}, 0.7, 0},
+		{fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: 30}, 0.7, 0},
+		{fault.Fault{Kind: fault.Loss, Node: 1, Percent: 30, Direction: fault.Outbound}, 1, 0},
+		{fault.Fault{Kind: fault.Loss, Node: 2, Percent: 30}, 1, 0},
+		{fault.Fault{Kind: fault.Delay, Node: 1, Delay: 33 * ms}, 1, 33 * ms},
+		{fault.Fault{Kind: fault.Jitter, Node: 1, Delay: 100 * ms}, 1, 50 * ms},
+		{fault.Fault{Kind: fault.Narrow, Node: 1, BitsPerSecond: 1e6, Delay: 100 * ms}, 0.1, 110 * ms},
+		{fault.Fault{Kind: fault.Saturated, Node: 1, BitsPerSecond: 1e8, Delay: 100 * ms, Percent: 125}, 0.8, 100 * ms},
 	} {
-		sh := newShaper(faults.Scenario{Faults: []faults.Fault{row.fault}}, 1, faults.Inbound)
+		sh := newShaper(faults.Scenario{Faults: []fault.Fault{row.fault}}, 1, fault.Inbound)
 		arrived, total := 0, time.Duration(0)
 		for now := time.Duration(0); now < frames*ms; now += ms {
 			if at, ok := sh.arrival(now, 1250); ok {

@@ -1,11 +1,15 @@
 package manual
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 const (
@@ -57,18 +61,18 @@ func runBlock(run Shell, script, want string) error {
 	if !ok {
 		return fmt.Errorf("the first line names no nodes: %q", first)
 	}
+	timeout := outputTimeout
+	if want == "" {
+		timeout = 0 // a command without expected output runs once
+	}
 	for node := range strings.SplitSeq(nodes, ", ") {
-		for deadline := time.Now().Add(outputTimeout); ; time.Sleep(200 * time.Millisecond) {
-			out, err := run(node, "set -e -o pipefail\n"+script)
-			if err == nil {
-				err = hasLines(out, want)
-			}
-			if err == nil {
-				break
-			}
-			if want == "" || time.Now().After(deadline) {
-				return fmt.Errorf("%s: %w\n%s", node, err, out)
-			}
+		var out string
+		err := await.Poll(timeout, func() (err error) {
+			out, err = run(node, "set -e -o pipefail\n"+script)
+			return cmp.Or(err, hasLines(out, want))
+		})
+		if err != nil {
+			return fmt.Errorf("%s: %w\n%s", node, errors.Unwrap(err), out)
 		}
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // Status returns the status lines of the service on a node, or the reason why there are none.
@@ -27,7 +29,7 @@ func (w *Workload) Probe(node int, timeout time.Duration) error {
 func (w *Workload) AwaitProgress(limit time.Duration) error {
 	deadline := time.Now().Add(limit)
 	for _, node := range w.opt.Nodes {
-		if err := retry(deadline, func() error { return w.Probe(node, w.opt.Timeout) }); err != nil {
+		if err := await.Poll(time.Until(deadline), func() error { return w.Probe(node, w.opt.Timeout) }); err != nil {
 			err = fmt.Errorf("node %d has acknowledged no write within %v: %w", node, limit, err)
 			for _, node := range w.opt.Nodes {
 				err = fmt.Errorf("%w\nstatus of node %d: %q", err, node, w.Status(node, w.opt.Timeout))
@@ -55,7 +57,7 @@ func (w *Workload) Finish(limit time.Duration) ([]Operation, error) {
 
 func (w *Workload) readAll(node, keys int, limit time.Duration) error {
 	for key := range keys {
-		err := retry(time.Now().Add(limit), func() error {
+		err := await.Poll(limit, func() error {
 			if r := w.perform(node, Request{Client: probeClient, Kind: Read, Key: key, Timeout: w.opt.Timeout}); r.Outcome != OK {
 				return errors.New(r.Error)
 			}
@@ -66,13 +68,4 @@ func (w *Workload) readAll(node, keys int, limit time.Duration) error {
 		}
 	}
 	return nil
-}
-
-func retry(deadline time.Time, f func() error) error {
-	for {
-		if err := f(); err == nil || time.Now().After(deadline) {
-			return err
-		}
-		time.Sleep(retryPause)
-	}
 }

@@ -7,7 +7,7 @@ set -euo pipefail
 umask 022
 base=$1 destdir=$2 vmload=$3 disk=$4
 guest=$(dirname "$0")/guest
-root=$disk.tree
+root=$base.$$
 trap 'rm -rf "$root"' EXIT
 
 # The tree is hard-linked to the cache: replace files, never write to existing ones.

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -110,33 +109,6 @@ func get(h http.Handler, path string) string {
 func TestMetrics(t *testing.T) {
 	_, scrape := serve(node2(t).Services(), time.Minute)
 	tooltest.Golden(t, "metrics.txt", scrape())
-}
-
-// Debian's promtool finds nothing to complain of.
-func TestPromtool(t *testing.T) {
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is missing: it is in Debian's package prometheus")
-	}
-	const monitoring = "../../../../packaging/monitoring/"
-	for _, args := range [][]string{
-		{"check", "metrics"},
-		{"check", "rules", "--lint-fatal", monitoring + "alerts.yml"},
-		{"test", "rules", monitoring + "alerts_test.yml"},
-	} {
-		cmd := exec.Command("promtool", args...)
-		if args[1] == "metrics" {
-			f, err := os.Open("testdata/metrics.txt")
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer f.Close()
-			cmd.Stdin = f
-		}
-		out, err := cmd.CombinedOutput()
-		if err != nil || args[1] == "metrics" && len(out) > 0 {
-			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
-		}
-	}
 }
 
 // Each key of the statistics map has a metric, or is left out with a reason: those of our daemon

@@ -1,9 +1,12 @@
+//go:build system
+
 package status
 
 import (
 	"bufio"
 	"encoding/base64"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"net/http/httptest"
@@ -174,10 +177,10 @@ func (b *browser) show(url string, width int, scheme string) {
 	b.eval(`new Promise(done => { const look = () => document.querySelector("#charts svg") ? done(true) : setTimeout(look, 10); look(); })`, nil)
 }
 
-// picture is the whole page. It is kept in the directory that COROSYNC_PICTURES names.
+// picture is the whole page. It is kept in the directory that -pictures names.
 func (b *browser) picture(name string) {
 	b.Helper()
-	dir := os.Getenv("COROSYNC_PICTURES")
+	dir := *pictures
 	if dir == "" {
 		return
 	}
@@ -252,9 +255,6 @@ var scenes = []struct {
 // In a real browser the page fits a telephone and a wall, by day and by night. All of it can be reached by keys, and it asks
 // nobody but its own server.
 func TestPage(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skip: a browser takes its time")
-	}
 	b := newBrowser(t)
 	var names []string
 	for i := range 64 {
@@ -367,3 +367,5 @@ func (b *browser) keys(board *board, news *Cluster) {
 		b.Error("news take the reader away from where he was")
 	}
 }
+
+var pictures = flag.String("pictures", "", "directory that receives screenshots")

@@ -8,6 +8,8 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 // Faults of a node's own network configuration, shared by several tests.
@@ -52,11 +54,11 @@ func (n *Node) falseNeighbour(peer *Node) *netlink.Neigh {
 	}
 }
 
-// narrowQdisc limits eth0 to 8 Mbit/s, with bursts of 8 KiB and a queue of 24 KiB.
-func (n *Node) narrowQdisc() netlink.Qdisc {
-	const bytesPerSecond = 1_000_000
+// narrowQdisc limits eth0 as a fault describes, with bursts of 8 KiB.
+func (n *Node) narrowQdisc(f fault.Fault) netlink.Qdisc {
+	bytesPerSecond := uint64(f.BitsPerSecond / 8)
 	return &netlink.Tbf{
 		QdiscAttrs: netlink.QdiscAttrs{LinkIndex: n.Link("eth0").Attrs().Index, Handle: netlink.MakeHandle(1, 0), Parent: netlink.HANDLE_ROOT},
-		Rate:       bytesPerSecond, Buffer: netlink.Xmittime(bytesPerSecond, 8<<10), Limit: 24 << 10,
+		Rate:       bytesPerSecond, Buffer: netlink.Xmittime(bytesPerSecond, 8<<10), Limit: uint32(float64(bytesPerSecond) * f.Delay.Seconds()),
 	}
 }

@@ -1,0 +1,20 @@
+//go:build system && long
+
+package model
+
+import (
+	"testing"
+)
+
+func TestRuleWithLargerBounds(t *testing.T) {
+	checkRule(t, "-O2",
+		"NODES=3 SESSIONS=2 DURABLE=1",
+		"NODES=3 SERVERS=2 SESSIONS=3",
+		"NODES=3 SERVERS=2 SESSIONS=3 DURABLE=3",
+		"NODES=5 SESSIONS=1",
+		"NODES=5 SESSIONS=1 DURABLE=31",
+		"NODES=4 SERVERS=3 SESSIONS=2",
+		"NODES=5 SERVERS=3 SESSIONS=2",
+		"NODES=3 SESSIONS=3",
+	)
+}

@@ -1,0 +1,5 @@
+//go:build cluster
+
+package harness
+
+func init() { tags = append(tags, "cluster") }

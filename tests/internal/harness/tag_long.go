@@ -1,0 +1,5 @@
+//go:build long
+
+package harness
+
+func init() { tags = append(tags, "long") }

@@ -1,0 +1,5 @@
+//go:build system
+
+package harness
+
+func init() { tags = append(tags, "system") }

@@ -1,0 +1,5 @@
+//go:build timing
+
+package harness
+
+func init() { tags = append(tags, "timing") }

@@ -1,0 +1,5 @@
+//go:build vm
+
+package harness
+
+func init() { tags = append(tags, "vm") }
