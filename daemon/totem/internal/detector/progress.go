@@ -153,24 +153,34 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	p.roundAt = now
 	targets := d.targets(candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
-	p.paths.compare(d.cfg.patience(), poorMargin, d.quorateWith)
-	if slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return slices.Contains(candidates, id) && !d.Responds(id) }) {
-		p.explainedAt = now
-	}
-	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
-	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
-		p.paths.compare(d.cfg.patience(), suspectMargin, d.quorateWith)
-	}
-	if d.unexplained(now) && !slices.ContainsFunc(p.paths.poor, candidate) {
-		p.paths.countQueued(d.cfg.patience())
-		p.paths.compare(d.cfg.patience(), suspectMargin, d.quorateWith)
-	}
+	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	d.review(now)
 	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
 	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && p.paths.baseline < suspectMargin, Failed: failed}
+}
+
+// findPoorPaths compares the paths. While no candidate accounts for a long stall, it lowers the margin, and then also counts
+// queued probes as missed.
+func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
+	t, patience := &d.progress.paths, d.cfg.patience()
+	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
+	findsCandidate := func(margin int) bool {
+		t.compare(patience, margin, d.quorateWith)
+		return slices.ContainsFunc(t.poor, candidate)
+	}
+	if findsCandidate(poorMargin) {
+		if slices.ContainsFunc(t.poor, func(id totem.NodeID) bool { return candidate(id) && !d.Responds(id) }) {
+			d.progress.explainedAt = now
+		}
+		return
+	}
+	if d.unexplained(now) && !findsCandidate(suspectMargin) {
+		t.countQueued(patience)
+		t.compare(patience, suspectMargin, d.quorateWith)
+	}
 }
 
 // unexplained reports whether a stall, here or at another node, has lasted for the token timeout although all respond.
