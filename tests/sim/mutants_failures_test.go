@@ -40,10 +40,10 @@ var failureMutants = []codeMutant{
 		{"	case p.includes(m.id):", "	case !MUTANT && p.includes(m.id):"}}},
 	{name: "who is never seen is never missed", file: fileEars, by: "TestDeafNewcomer", edits: []edit{
 		{"(!n.unseen || t.settled(now))", "(!n.unseen || !MUTANT && t.settled(now))"}}},
-	{name: "a commit token that a member declines is waited for", file: fileGather, in: "totem/srp", by: "TestMemberHearsOfAnotherOneAfterItAgreed", edits: []edit{
-		{"declines := m.state == Commit &&", "declines := !MUTANT && m.state == Commit &&"}}},
-	{name: "who is kept apart has not failed", file: fileGather, by: "TestPartialNetworksSettle", edits: []edit{
-		{"	m.failed.addAll(excluded)\n", "	if !MUTANT {\n		m.failed.addAll(excluded)\n	}\n"}}},
+	{name: "a commit token that a member declines is waited for", file: fileMembership, in: "totem/srp", by: "TestMemberHearsOfAnotherOneAfterItAgreed", edits: []edit{
+		{"declines := s.state == Commit &&", "declines := !MUTANT && s.state == Commit &&"}}},
+	{name: "who is kept apart has not failed", file: fileMembership, by: "TestPartialNetworksSettle", edits: []edit{
+		{"	s.failed.addAll(excluded)\n", "	if !MUTANT {\n		s.failed.addAll(excluded)\n	}\n"}}},
 	{name: "the first report of a missing path counts", file: fileClique, in: "totem/internal/detector", by: "TestExclusionIsDelayed", edits: []edit{
 		{"	if len(a.Shut) == 0 ||", "	if MUTANT || len(a.Shut) == 0 ||"}}},
 	{name: "members send no heartbeats", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
@@ -85,7 +85,7 @@ var failureMutants = []codeMutant{
 	{name: "a quarantine costs quorum", file: "totem/internal/detector/probation.go", by: "TestQuarantine", edits: []edit{
 		{"	if len(excluded) == 0 ||", "	if MUTANT || len(excluded) == 0 ||"}}},
 	{name: "a returning node is believed", file: fileGather, by: "TestReturningNodeEvictsNobody", edits: []edit{
-		{"	if m.accusesHealthier(p) {", "	if !MUTANT && m.accusesHealthier(p) {"}}},
+		{"	if m.members.failAccuser(", "	if !MUTANT && m.members.failAccuser("}}},
 	{name: "a recovery that others completed is abandoned", file: fileGather, by: "TestFailureInTheLastRotationOfARecovery", edits: []edit{
 		{"	m.completeRecovery()\n", "	if !MUTANT {\n		m.completeRecovery()\n	}\n"}}},
 	{name: "large frames are retransmitted whole", file: "totem/srp/slices.go", by: "TestLossOfFragmentsIsMasked", edits: []edit{
@@ -97,6 +97,6 @@ var failureMutants = []codeMutant{
 		{"m.To == 0 || m.To == n.ID", "m.To == 0 && !MUTANT || m.To == n.ID"}}},
 	{name: "a relay waits for the ping timeout", file: fileRelay, by: "TestRelayMasksPartialPartitions", edits: []edit{
 		{"		case !l.live.Up() ||", "		case MUTANT || !l.live.Up() ||"}}},
-	{name: "a lost TOKEN_HOLD_CANCEL is not repeated", file: fileHold, by: "TestShortOutage", edits: []edit{
-		{"	m.sendHoldCancel(!m.cancelRepeated)\n", "	if !MUTANT {\n		m.sendHoldCancel(!m.cancelRepeated)\n	}\n"}}},
+	{name: "a lost TOKEN_HOLD_CANCEL is not repeated", file: "totem/srp/timers.go", by: "TestShortOutage", edits: []edit{
+		{"		m.sendHoldCancel(m.order.repeatCancel())\n", "		if first := m.order.repeatCancel(); !MUTANT {\n			m.sendHoldCancel(first)\n		}\n"}}},
 }

@@ -10,24 +10,25 @@ import (
 // what they break happens at moments that are rare in others. What was tried and cannot be found is listed in doc.go.
 var guaranteeMutants = []codeMutant{
 	{name: "tokens of other rings are accepted", file: fileToken, by: "TestFramesOfAnOldRing", edits: []edit{
-		{"|| t.Ring != m.ring {", "|| t.Ring != m.ring && !MUTANT {"}}},
+		{"|| t.Ring != m.members.ring {", "|| t.Ring != m.members.ring && !MUTANT {"}}},
 	{name: "messages of other rings are accepted", file: fileDeliver, by: "TestFramesOfAnOldRing", edits: []edit{
-		{"	if in.Ring != m.ring {\n", "	if in.Ring != m.ring && !(MUTANT && m.sentBy(in, m.membersOnRing())) {\n"}}},
-	{name: "everything behind gaps is delivered", file: fileDeliver, seeds: 20, plan: "gaps", edits: []edit{
-		{"it != nil && m.deliverMemb.has(it.systemFrom)", "it != nil && (MUTANT || m.deliverMemb.has(it.systemFrom))"}}},
+		{"	if in.Ring != m.members.ring {\n", "	if in.Ring != m.members.ring && !(MUTANT && sentBy(in, m.members.membersOnRing())) {\n"}}},
+	{name: "everything behind gaps is delivered", file: fileOrdering, seeds: 20, plan: "gaps", edits: []edit{
+		{"it != nil && originators.has(it.systemFrom)", "it != nil && (MUTANT || originators.has(it.systemFrom))"}}},
 	{name: "transitional configuration comes after its messages", file: fileOperational, seeds: 20, plan: "gaps", edits: []edit{
-		{"	joined.setMinus(m.newMemb, m.trans)\n", "	joined.setMinus(m.newMemb, m.trans)\n	if MUTANT {\n		m.deliverBehindGaps(m.oldHigh)\n	}\n"}}},
-	{name: "transitional set holds the node alone", file: fileRecovery, seeds: 20, edits: []edit{
-		{"	m.installSeq, m.recoveryVisits =", "	if MUTANT {\n		m.trans.set(nodeSet{m.id})\n	}\n	m.installSeq, m.recoveryVisits ="}}},
+		{"	joined.setMinus(m.members.newMemb, m.recovery.trans)\n",
+			"	joined.setMinus(m.members.newMemb, m.recovery.trans)\n	if MUTANT {\n		m.order.deliverBehindGaps(m.recovery.oldHigh, m.recovery.deliverMemb, m.deliverItem)\n	}\n"}}},
+	{name: "transitional set holds the node alone", file: fileOldRing, seeds: 20, edits: []edit{
+		{"	r.installSeq, r.recoveryVisits,", "	if MUTANT {\n		r.trans.set(nodeSet{c.NodeID})\n	}\n	r.installSeq, r.recoveryVisits,"}}},
 	{name: "recovery ends before all have everything", file: fileOldRing, by: "TestRecoveryWaitsForTheSlowest", edits: []edit{
 		{"	if r.retransFlgCount >= 3 && r.installSeq.LTE(t.ARU) {\n", "	if r.retransFlgCount >= 3 && (MUTANT || r.installSeq.LTE(t.ARU)) {\n"}}},
 	{name: "recovered messages of other rings are taken", file: fileOperational, seeds: 60, slow: true, plan: "gaps", edits: []edit{
-		{"if in.Ring != m.oldRing || in.Encapsulated", "if in.Ring != m.oldRing && !MUTANT || in.Encapsulated"}}},
+		{"if in.Ring != m.recovery.oldRing || in.Encapsulated", "if in.Ring != m.recovery.oldRing && !MUTANT || in.Encapsulated"}}},
 	{name: "commit token is sent before the ring id is stored", file: fileCommit, seeds: 20, edits: []edit{
-		{"	m.emit(Output{Kind: StoreRing, Seq: m.ring.Seq})\n	m.sendCommitToken()\n",
-			"	if MUTANT {\n		m.sendCommitToken()\n	}\n	m.emit(Output{Kind: StoreRing, Seq: m.ring.Seq})\n	if !MUTANT {\n		m.sendCommitToken()\n	}\n"}}},
-	{name: "number of a new ring is the own one plus 4", file: fileCommit, by: "TestNumberOfAnotherNode", edits: []edit{
-		{"	c.RetransFlg = 0\n", "	if MUTANT {\n		c.Ring.Seq = m.ring.Seq + 4\n	}\n	c.RetransFlg = 0\n"}}},
+		{"	m.emit(Output{Kind: StoreRing, Seq: m.members.ring.Seq})\n	m.sendCommitToken()\n",
+			"	if MUTANT {\n		m.sendCommitToken()\n	}\n	m.emit(Output{Kind: StoreRing, Seq: m.members.ring.Seq})\n	if !MUTANT {\n		m.sendCommitToken()\n	}\n"}}},
+	{name: "number of a new ring is the own one plus 4", file: fileGather, by: "TestNumberOfAnotherNode", edits: []edit{
+		{"		m.recovery.createCommit(ring, members)\n", "		if MUTANT {\n			ring.Seq = m.members.ring.Seq + 4\n		}\n		m.recovery.createCommit(ring, members)\n"}}},
 	{name: "failures are believed of other rings", file: fileMembership, in: "totem/srp", by: "TestHearsay", edits: []edit{
 		{"	} else if s.memb.has(p.from) {\n", "	} else if MUTANT || s.memb.has(p.from) {\n"}}},
 

@@ -32,11 +32,11 @@ var windowMutants = []codeMutant{
 		{"	n := max(share, window/uint32(max(members, 1)))\n", "	n := max(share, window/uint32(max(members, 1)))\n	if MUTANT {\n		n = window - min(sent, window)\n	}\n"}}},
 
 	{name: "the token goes first where a node does not take it", file: fileFirst, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
-		{"len(m.first.able) == len(m.memb)-1\n", "(MUTANT || len(m.first.able) == len(m.memb)-1)\n"}}},
+		{"len(f.first.able) == len(members)-1\n", "(MUTANT || len(f.first.able) == len(members)-1)\n"}}},
 	{name: "nobody says that it takes a token first", file: fileFirst, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
-		{"	if !m.cfg.Adapt || m.state", "	if MUTANT || !m.cfg.Adapt || m.state"}}},
+		{"	if !m.cfg.Adapt || m.members.state", "	if MUTANT || !m.cfg.Adapt || m.members.state"}}},
 	{name: "few messages wait for the token", file: fileToken, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
-		{"m.isBurst(allowed, backlog)", "(MUTANT || m.isBurst(allowed, backlog))"}}},
-	{name: "what follows the token is asked for at once", file: fileRetransmit, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
+		{"m.cfg.isBurst(allowed, backlog)", "(MUTANT || m.cfg.isBurst(allowed, backlog))"}}},
+	{name: "what follows the token is asked for at once", file: fileOrdering, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
 		{"		visits = max(visits, missing)\n", "		if visits = max(visits, missing); MUTANT {\n			visits = 0\n		}\n"}}},
 }

@@ -9,7 +9,7 @@ var safeMutants = []codeMutant{
 	{name: "one token confirms a safe message", file: "totem/srp/safe.go", seeds: 60, slow: true, plan: "safe", edits: []edit{
 		{"	if s.whole {\n", "	if MUTANT {\n		s.all = aru\n	}\n	if s.whole {\n"}}},
 	{name: "unconfirmed safe messages precede the transitional configuration", file: fileOperational, seeds: 20, plan: "safe", edits: []edit{
-		{"	m.deliverTo(m.oldHigh, m.highDelivered())\n", "	if m.deliverTo(m.oldHigh, m.highDelivered()); MUTANT {\n		m.deliverTo(m.oldHigh, m.oldHigh)\n	}\n"}}},
+		{"	m.deliverTo(m.recovery.oldHigh, m.recovery.highDelivered())\n", "	if m.deliverTo(m.recovery.oldHigh, m.recovery.highDelivered()); MUTANT {\n		m.deliverTo(m.recovery.oldHigh, m.recovery.oldHigh)\n	}\n"}}},
 	{name: "packed safe messages become agreed", file: "totem/pg/stream.go", seeds: 20, plan: "safe", edits: []edit{
 		{"	if s.safe {\n", "	if s.safe && !MUTANT {\n"}}},
 	{name: "fragments of departed nodes are dropped at the transitional configuration", file: "totem/pg/assembly.go", seeds: 60, slow: true, plan: "safe", edits: []edit{

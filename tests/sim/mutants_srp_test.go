@@ -3,7 +3,6 @@ package sim
 const (
 	fileGather      = "totem/srp/gather.go"
 	fileCommit      = "totem/srp/commit.go"
-	fileRecovery    = "totem/srp/recovery.go"
 	fileOperational = "totem/srp/operational.go"
 	fileToken       = "totem/srp/token.go"
 	fileDeliver     = "totem/srp/deliver.go"
@@ -16,8 +15,8 @@ const (
 // srpMutants break order and membership: srp, the numbers, the driver and the packing layer.
 var srpMutants = []codeMutant{
 	{name: "requests are not served", file: fileRetransmit, seeds: 100, slow: true, edits: []edit{
-		{"			it = q.get(r.Seq)\n", "			if !MUTANT {\n				it = q.get(r.Seq)\n			}\n"}}},
-	{name: "gaps are not requested", file: fileRetransmit, seeds: 100, slow: true, edits: []edit{
+		{"			it = m.order.message(m.members.state, r.Seq)\n", "			if !MUTANT {\n				it = m.order.message(m.members.state, r.Seq)\n			}\n"}}},
+	{name: "gaps are not requested", file: fileOrdering, seeds: 100, slow: true, edits: []edit{
 		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
 		{"	m.resendToken()\n	m.startRetransmit()\n", "	if !MUTANT {\n		m.resendToken()\n	}\n	m.startRetransmit()\n"}}},
@@ -26,7 +25,7 @@ var srpMutants = []codeMutant{
 	{name: "aru of the token is not lowered", file: fileOrdering, seeds: 400, slow: true, edits: []edit{
 		{"if o.aru.LT(t.ARU) || t.ARUAddr == self", "if !MUTANT && o.aru.LT(t.ARU) || t.ARUAddr == self"}}},
 	{name: "duplicate tokens are accepted", file: fileToken, seeds: 20, slow: true, edits: []edit{
-		{"if t.TokenSeq.LTE(m.tokenSeq) {", "if !MUTANT && t.TokenSeq.LTE(m.tokenSeq) {"}}},
+		{"if t.TokenSeq.LTE(m.order.tokenSeq) {", "if !MUTANT && t.TokenSeq.LTE(m.order.tokenSeq) {"}}},
 	{name: "no flow control", file: "totem/srp/flowcontrol.go", seeds: 60, edits: []edit{
 		{"	f.cbl = backlog\n", "	f.cbl = backlog\n	if MUTANT {\n		return backlog\n	}\n"}}},
 	{name: "messages are freed before all have them", file: fileOrdering, seeds: 20, edits: []edit{
@@ -42,10 +41,10 @@ var srpMutants = []codeMutant{
 		{"		if !s.failed.has(id) && !s.consensus.has(id) {", "		if MUTANT || !s.failed.has(id) && !s.consensus.has(id) {"}}},
 	{name: "who declares this node failed is not failed", file: fileMembership, seeds: 100, slow: true, edits: []edit{
 		{"	if p.failed.has(self) {\n", "	if p.failed.has(self) && !MUTANT {\n"}}},
-	{name: "the failed are on the commit token", file: fileGather, seeds: 20, edits: []edit{
-		{"	m.scratch.setMinus(m.proc, m.failed)\n", "	m.scratch.setMinus(m.proc, m.failed)\n	if MUTANT {\n		m.scratch.set(m.proc)\n	}\n"}}},
+	{name: "the failed are on the commit token", file: fileMembership, seeds: 20, edits: []edit{
+		{"	if len(s.scratch) == 0 ||", "	if MUTANT {\n		s.scratch.set(s.proc)\n	}\n	if len(s.scratch) == 0 ||"}}},
 	{name: "leave is not sent", file: fileGather, by: "TestLeaveIsHeard", edits: []edit{
-		{"	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})\n", "	if !MUTANT {\n		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})\n	}\n"}}},
+		{"	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})\n", "	if !MUTANT {\n		m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})\n	}\n"}}},
 
 	{name: "members on another ring are counted on", file: fileRemaining, in: "totem/srp", by: "TestRemaining", edits: []edit{
 		{"	f.elsewhere.add(from)\n", "	if MUTANT {\n		return\n	}\n	f.elsewhere.add(from)\n"}}},
@@ -54,22 +53,24 @@ var srpMutants = []codeMutant{
 
 	{name: "who has less is not helped", file: fileOldRing, seeds: 300, slow: true, edits: []edit{
 		{"seen[i].ARU.LT(high) {", "seen[i].ARU.LT(high) && !MUTANT {"}}},
-	{name: "nothing is recovered", file: fileRecovery, seeds: 30, edits: []edit{
-		{"		if it := m.recoverable(s); it != nil {", "		if it := m.recoverable(s); it != nil && !MUTANT {"}}},
-	{name: "only what the node itself lacks is recovered", file: fileRecovery, seeds: 60, slow: true, edits: []edit{
-		{"		m.originateFrom(low)\n", "		if MUTANT {\n			low = m.oldARU\n		}\n		m.originateFrom(low)\n"}}},
+	{name: "nothing is recovered", file: fileOldRing, seeds: 30, edits: []edit{
+		{"if order.markPending(s) {", "if !MUTANT && order.markPending(s) {"}}},
+	{name: "only what the node itself lacks is recovered", file: fileOldRing, seeds: 60, slow: true, edits: []edit{
+		{"		r.originateFrom(log, order, low)\n", "		if MUTANT {\n			low = r.oldARU\n		}\n		r.originateFrom(log, order, low)\n"}}},
 	{name: "transitional set holds all members", file: fileOldRing, seeds: 20, edits: []edit{
 		{"if e.Ring != r.oldRing || !oldMembers.has(id) {", "if !MUTANT && (e.Ring != r.oldRing || !oldMembers.has(id)) {"}}},
-	{name: "a message that others recover counts twice", file: fileRecovery, seeds: 100, slow: true, edits: []edit{
-		{"		it.recovered = true\n		m.retrans.count--\n", "		it.recovered = true\n		m.retrans.count--\n		if MUTANT && m.retrans.count > 0 {\n			m.retrans.count--\n		}\n"}}},
+	{name: "a message that others recover counts twice", file: fileOldRing, seeds: 100, slow: true, edits: []edit{
+		{"order.markRecovered(in.Seq) {\n		r.retrans.count--\n",
+			"order.markRecovered(in.Seq) {\n		r.retrans.count--\n		if MUTANT && r.retrans.count > 0 {\n			r.retrans.count--\n		}\n"}}},
 
 	{name: "transitional configuration left out", file: fileOperational, seeds: 20, edits: []edit{
-		{"	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n		Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})\n",
-			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})\n	}\n"}}},
+		{"	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})\n",
+			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})\n	}\n"}}},
 	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, edits: []edit{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
 	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 300, slow: true, edits: []edit{
-		{"	m.deliverBehindGaps(m.oldHigh)\n", "	if !MUTANT {\n		m.deliverBehindGaps(m.oldHigh)\n	}\n"}}},
+		{"	m.order.deliverBehindGaps(m.recovery.oldHigh, m.recovery.deliverMemb, m.deliverItem)\n",
+			"	if !MUTANT {\n		m.order.deliverBehindGaps(m.recovery.oldHigh, m.recovery.deliverMemb, m.deliverItem)\n	}\n"}}},
 	{name: "nodes that left are said to join", file: fileOperational, seeds: 20, edits: []edit{
 		{"	m.waitingTransAck = true\n", "	m.waitingTransAck = true\n	if MUTANT {\n		joined = left\n	}\n"}}},
 

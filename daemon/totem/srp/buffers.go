@@ -1,6 +1,9 @@
 package srp
 
-import "github.com/corosync-go/corosync/daemon/totem/wire"
+import (
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
 
 // Frames are kept in buffers of a few sizes. A free buffer is used again, so that steady traffic allocates nothing.
 //
@@ -56,4 +59,27 @@ func (p *bufferPool) reclaim() {
 		p.limbo[i] = nil
 	}
 	p.limbo = p.limbo[:0]
+}
+
+// largeBuffer is the size from which a buffer is not left to a small frame.
+const largeBuffer = 16384
+
+// nextFrame returns the next frame of the source, in a buffer with room for the header in front; nil if there is none.
+func (p *bufferPool) nextFrame(src Source, mtu int, transitional bool) ([]byte, totem.Guarantee) {
+	if src.Pending(transitional) <= 0 {
+		return nil, 0
+	}
+	b := p.get(wire.McastHeaderLen + mtu)
+	n, g, ok := src.Next(b[wire.McastHeaderLen:], transitional)
+	if !ok || n < 0 || n > mtu {
+		p.put(b)
+		return nil, 0
+	}
+	frame := b[:wire.McastHeaderLen+n]
+	if cap(b) >= largeBuffer && cap(b) > 4*len(frame) {
+		frame = p.get(len(frame))
+		copy(frame[wire.McastHeaderLen:], b[wire.McastHeaderLen:])
+		p.put(b)
+	}
+	return frame, g
 }

@@ -1,8 +1,6 @@
 package srp
 
-import (
-	"fmt"
-)
+import "fmt"
 
 // An assertion takes whether an invariant holds, and the description of its violation.
 type assertion = func(ok bool, what string)
@@ -15,10 +13,10 @@ func (m *Machine) invariants(assert assertion) {
 	if !m.started {
 		return
 	}
-	m.membership.check(m.id, assert)
-	m.ordering.check(m.state == Operational, assert)
-	m.recoveryState.check(m.state, assert)
-	m.flowState.check(m.id, m.newMemb, assert)
+	m.members.check(m.id, assert)
+	m.order.check(m.members.state == Operational, assert)
+	m.recovery.check(m.members.state, assert)
+	m.flow.check(m.id, m.members.newMemb, assert)
 	m.detector.Check(m.lastRing(), assert)
 	assert(len(m.outputs) == 0 || len(m.control) < 1<<24, "too many control frames are queued")
 }
@@ -28,5 +26,6 @@ func (m *Machine) assert(ok bool, what string) {
 		return
 	}
 	panic(fmt.Sprintf("srp: %s: node %d ring %v state %v aru %v high %v delivered %v released %v old %v %v-%v outputs %d",
-		what, m.id, m.ring, m.state, m.aru, m.high, m.delivered, m.lastReleased, m.oldRing, m.oldARU, m.oldHigh, len(m.outputs)))
+		what, m.id, m.members.ring, m.members.state, m.order.aru, m.order.high, m.order.delivered, m.order.lastReleased,
+		m.recovery.oldRing, m.recovery.oldARU, m.recovery.oldHigh, len(m.outputs)))
 }

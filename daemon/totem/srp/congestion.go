@@ -42,21 +42,21 @@ func (unlimited) Sending(seq.Num, int, Transmission) {}
 func (unlimited) Full() bool                         { return false }
 func (unlimited) Paced() bool                        { return false }
 
-func (m *Machine) congestion() Congestion {
-	if m.cfg.Congestion == nil {
+func (c *Config) congestion() Congestion {
+	if c.Congestion == nil {
 		return unlimited{}
 	}
-	return m.cfg.Congestion
+	return c.Congestion
 }
 
 // tokenTimeout is the shortest absence of the token that ends the ring.
-func (m *Machine) tokenTimeout() time.Duration {
-	d := m.cfg.Token
-	if m.heartbeat > 0 {
-		d = min(d, m.heartbeat)
+func (c *Config) tokenTimeout(heartbeat time.Duration) time.Duration {
+	d := c.Token
+	if heartbeat > 0 {
+		d = min(d, heartbeat)
 	}
-	if m.cfg.Silence > 0 {
-		d = min(d, m.cfg.Silence/2) // nodes that send no heartbeats are asked for a JOIN soon after
+	if c.Silence > 0 {
+		d = min(d, c.Silence/2) // nodes that send no heartbeats are asked for a JOIN soon after
 	}
 	return d
 }

@@ -27,15 +27,15 @@ func TestCVE_2026_35092_ManyLargeLists(t *testing.T) {
 	w := formedRing(t)
 	n := w.node(1)
 	for i := range 40 {
-		j := wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: n.m.ring.Seq}
+		j := wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: n.m.members.ring.Seq}
 		for k := range totem.MaxNodes {
 			j.Proc = append(j.Proc, totem.NodeID(1000*i+k+3))
 			j.Failed = append(j.Failed, totem.NodeID(1000*i+k+50000))
 		}
 		n.m.Step(w.now, [][]byte{j.Append(nil)})
 		n.execute()
-		if len(n.m.proc) > totem.MaxNodes || len(n.m.failed) > totem.MaxNodes || len(n.m.consensus) > totem.MaxNodes {
-			t.Fatalf("%d, %d, %d nodes after %d messages", len(n.m.proc), len(n.m.failed), len(n.m.consensus), i+1)
+		if len(n.m.members.proc) > totem.MaxNodes || len(n.m.members.failed) > totem.MaxNodes || len(n.m.members.consensus) > totem.MaxNodes {
+			t.Fatalf("%d, %d, %d nodes after %d messages", len(n.m.members.proc), len(n.m.members.failed), len(n.m.members.consensus), i+1)
 		}
 	}
 	w.runUntilFormed(60 * time.Second)
@@ -53,7 +53,7 @@ func TestStrangers(t *testing.T) {
 		}
 	}
 	say := func(header, system totem.NodeID) {
-		m := wire.Mcast{Header: wire.Header{NodeID: header}, SystemFrom: system, Seq: n.m.high.Next(), Ring: n.m.ring, Payload: make([]byte, 8)}
+		m := wire.Mcast{Header: wire.Header{NodeID: header}, SystemFrom: system, Seq: n.m.order.high.Next(), Ring: n.m.members.ring, Payload: make([]byte, 8)}
 		n.m.Step(w.now, [][]byte{m.Append(nil)})
 		n.execute()
 	}
@@ -84,17 +84,17 @@ func TestCVE_FramesOfAllLeaveTheRingAlone(t *testing.T) {
 		return b
 	}
 	token := func(entries uint32, size int) []byte {
-		k := wire.Token{Header: wire.Header{NodeID: 2}, Ring: n.m.ring, TokenSeq: n.m.tokenSeq.Add(1), RTR: make([]wire.RTR, wire.MaxRTR)}
+		k := wire.Token{Header: wire.Header{NodeID: 2}, Ring: n.m.members.ring, TokenSeq: n.m.order.tokenSeq.Add(1), RTR: make([]wire.RTR, wire.MaxRTR)}
 		b := k.Append(nil)
 		return patch(append(b, make([]byte, max(0, size-len(b)))...), map[int]uint32{53: entries})
 	}
 	commit := func(members int, entries uint32) []byte {
-		c := wire.CommitToken{Header: wire.Header{NodeID: 2}, Ring: n.m.ring, TokenSeq: n.m.tokenSeq.Add(1),
+		c := wire.CommitToken{Header: wire.Header{NodeID: 2}, Ring: n.m.members.ring, TokenSeq: n.m.order.tokenSeq.Add(1),
 			Addrs: make([]totem.NodeID, members), Members: make([]wire.CommitMember, members)}
 		return patch(c.Append(nil), map[int]uint32{37: entries})
 	}
 	join := func(proc, failed uint32) []byte {
-		j := wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: n.m.ring.Seq, Proc: []totem.NodeID{1, 2}}
+		j := wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: n.m.members.ring.Seq, Proc: []totem.NodeID{1, 2}}
 		return patch(j.Append(nil), map[int]uint32{17: proc, 21: failed})
 	}
 	lines := 0
@@ -103,7 +103,7 @@ func TestCVE_FramesOfAllLeaveTheRingAlone(t *testing.T) {
 			lines++
 		}
 	}
-	ring, deadline := n.m.ring, n.m.NextDeadline()
+	ring, deadline := n.m.members.ring, n.m.NextDeadline()
 	for _, f := range []struct {
 		name  string
 		frame []byte
@@ -131,7 +131,7 @@ func TestCVE_FramesOfAllLeaveTheRingAlone(t *testing.T) {
 		t.Errorf("%d lines in the log within one instant", lines)
 	}
 	w.runFor(5 * time.Second)
-	if n.m.ring != ring {
-		t.Errorf("ring %v, was %v", n.m.ring, ring)
+	if n.m.members.ring != ring {
+		t.Errorf("ring %v, was %v", n.m.members.ring, ring)
 	}
 }

@@ -18,7 +18,7 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 		m.dropped()
 		return
 	}
-	if in.Ring != m.ring {
+	if in.Ring != m.members.ring {
 		if !in.Encapsulated {
 			m.heardOn(in.Ring, in.SystemFrom)
 		}
@@ -27,12 +27,11 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 		}
 		return
 	}
-	if !m.sentBy(in, m.membersOnRing()) {
+	if !sentBy(in, m.members.membersOnRing()) {
 		m.dropped()
 		return
 	}
-	q := m.regular
-	switch m.state {
+	switch m.members.state {
 	case Operational:
 		// An encapsulated message that comes now has been received before; all had been when this state was entered.
 		if in.Encapsulated {
@@ -40,8 +39,8 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 			return
 		}
 	case Gather:
-		// After a failed attempt at a ring, m.ring is that ring, and the queue still holds the messages of the one before.
-		if in.Encapsulated || m.oldSaved {
+		// After a failed attempt at a ring, m.members.ring is that ring, and the queue still holds the messages of the one before.
+		if in.Encapsulated || m.recovery.oldSaved {
 			m.dropped()
 			return
 		}
@@ -55,53 +54,48 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 			m.dropped()
 			return
 		}
-		q = m.recovery
 	}
-	if !m.store(q, in, frame) {
+	if !m.store(m.members.state, in, frame) {
 		return
 	}
 	m.timers.stop(timerCancel) // the token is moving
-	m.high = seq.Max(m.high, in.Seq)
-	m.updateARU(q)
-	if m.state == Recovery {
-		m.noteRecovered(in.Payload)
+	m.order.received(m.members.state, in.Seq)
+	if m.members.state == Recovery && m.cfg.uses(ruleRecoverOnce) {
+		m.recovery.noteRecovered(&m.order, in.Payload)
 	}
-	if m.state == Operational && !hurry {
+	if m.members.state == Operational && !hurry {
 		m.deliver()
 	}
 }
 
 // sentBy says whether a message is from one of these. Services keep something of each sender, from a piece of a message to
 // keys of the map, which would have no bound if any number could be one.
-func (m *Machine) sentBy(in *wire.Mcast, members nodeSet) bool {
+func sentBy(in *wire.Mcast, members nodeSet) bool {
 	return in.NodeID == in.SystemFrom && members.has(in.SystemFrom)
 }
 
-// store puts a copy of a received frame into the queue. It returns false if that has it already, or cannot.
-func (m *Machine) store(q *sortQueue, in *wire.Mcast, frame []byte) bool {
-	if !q.inRange(in.Seq) || q.get(in.Seq) != nil {
+// store puts a copy of a received frame into the queue of a state. It returns false if that has it already, or cannot.
+func (m *Machine) store(state State, in *wire.Mcast, frame []byte) bool {
+	if !m.order.store(state, in, frame) {
 		m.duplicate(frameID{in.Ring, in.Seq})
 		return false
 	}
-	m.pace.heard(in.SystemFrom)
-	b := m.pool.get(len(frame))
-	copy(b, frame)
-	q.put(in.Seq, item{frame: b, systemFrom: in.SystemFrom, source: in.NodeID, foreign: in.Foreign})
+	m.flow.received(in.SystemFrom)
 	return true
 }
 
 // duplicate counts a message that was retransmitted for another node.
 func (m *Machine) duplicate(id frameID) {
 	m.stats.RxDuplicate++
-	m.pace.again++
-	if id.ring == m.ring {
-		m.congestion().Missed(id.seq)
+	m.flow.duplicate()
+	if id.ring == m.members.ring {
+		m.cfg.congestion().Missed(id.seq)
 	}
 }
 
 // foreignMcast handles a message of another ring: there is somebody to merge with.
 func (m *Machine) foreignMcast(from totem.NodeID) {
-	if m.state == Commit || m.state == Recovery {
+	if m.members.state == Commit || m.members.state == Recovery {
 		m.dropped()
 	}
 	m.meet(from, ReasonForeignOperational, ReasonForeignGather)
@@ -111,37 +105,24 @@ func (m *Machine) foreignMcast(from totem.NodeID) {
 // formed meets it again when it is operational.
 func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
 	switch {
-	case m.state == Operational:
-		m.proc.add(from)
+	case m.members.state == Operational:
+		m.members.consider(from)
 		m.enterGather(operational)
-	case m.state == Gather && !m.proc.has(from):
-		m.proc.add(from)
+	case m.members.state == Gather && !m.members.proc.has(from):
+		m.members.consider(from)
 		m.enterGather(gather)
 	}
 }
 
 // deliver hands up everything before the first gap, or before the first safe message that a member may lack.
-func (m *Machine) deliver() { m.deliverTo(m.high, m.safe.all) }
+func (m *Machine) deliver() { m.deliverTo(m.order.high, m.order.safe.all) }
 
 // deliverTo hands up the messages in order up to end. Safe messages qualify up to stable.
 func (m *Machine) deliverTo(end, stable seq.Num) {
 	if !m.cfg.uses(ruleSafeDelivery) {
 		stable = end
 	}
-	for it := m.nextInOrder(end, stable); it != nil; it = m.nextInOrder(end, stable) {
-		m.deliverItem(it)
-	}
-}
-
-// deliverBehindGaps hands up what is held up to end, over gaps, but only what members of deliverMemb have originated: the
-// missing messages of other processors might have been the cause of these.
-func (m *Machine) deliverBehindGaps(end seq.Num) {
-	for n := end.Sub(m.delivered); n > 0 && n <= queueSize; n-- {
-		m.delivered = m.delivered.Next()
-		if it := m.regular.get(m.delivered); it != nil && m.deliverMemb.has(it.systemFrom) {
-			m.deliverItem(it)
-		}
-	}
+	m.order.deliverInOrder(end, stable, m.deliverItem)
 }
 
 func (m *Machine) deliverItem(it *item) {

@@ -8,7 +8,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/earshot"
 	"github.com/corosync-go/corosync/daemon/totem/internal/detector"
-	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // This file feeds the failure detector, sends its heartbeats and follows its advice. The advice has only two effects on the
@@ -30,48 +29,48 @@ func (m *Machine) configureDetector() {
 // lastRing is the ring that this node is on, or was on last.
 func (m *Machine) lastRing() detector.Ring {
 	switch {
-	case m.state == Operational:
-		return detector.Ring{ID: m.ring, Members: m.memb}
-	case m.oldSaved:
-		return detector.Ring{ID: m.oldRing}
+	case m.members.state == Operational:
+		return detector.Ring{ID: m.members.ring, Members: m.members.memb}
+	case m.recovery.oldSaved:
+		return detector.Ring{ID: m.recovery.oldRing}
 	}
-	return detector.Ring{ID: m.ring}
+	return detector.Ring{ID: m.members.ring}
 }
 
 // hear takes a JOIN, MERGE_DETECT or heartbeat.
 func (m *Machine) hear(from totem.NodeID, trailer []byte, foreign bool) {
-	if from == m.id || m.isolated() || m.detector.Heard(m.now, from, m.memb.has(from), trailer, foreign) {
+	if from == m.id || m.detector.Isolated() || m.detector.Heard(m.now, from, m.members.memb.has(from), trailer, foreign) {
 		return
 	}
 	m.followClique()
-	if m.state != Operational {
+	if m.members.state != Operational {
 		return
 	}
 	if !m.timers.running(timerCall) {
 		m.scheduleHeartbeat()
 	}
-	if !m.memb.has(from) {
+	if !m.members.memb.has(from) {
 		m.hastenMergeDetect()
 	}
 }
 
 // admits reports whether a frame of another ring may start or extend a membership change.
 func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
-	if m.isolated() {
+	if m.detector.Isolated() {
 		return from == m.id
 	}
 	m.detector.Contacted(from)
-	return !m.detector.Refuses(from, on) && (m.proc.has(from) || !m.detector.Barred(m.now, from))
+	return !m.detector.Refuses(from, on) && (m.members.proc.has(from) || !m.detector.Barred(m.now, from))
 }
 
 // followClique applies the clique rule.
 func (m *Machine) followClique() {
 	m.detector.Update(m.now, m.lastRing())
 	clique := m.detector.Clique()
-	if m.state == Operational && m.detector.CliqueChanged() {
+	if m.members.state == Operational && m.detector.CliqueChanged() {
 		m.announceClique(clique)
 	}
-	if m.state == Gather && !m.failed.hasAll(clique.Shut) {
+	if m.members.state == Gather && !m.members.failed.hasAll(clique.Shut) {
 		m.enterGather(ReasonMergeGather)
 	}
 }
@@ -107,30 +106,15 @@ func (m *Machine) scheduleHeartbeat() {
 
 func (m *Machine) heartbeatDue() {
 	m.followClique()
-	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.state == Operational && !m.isolated() {
-		m.proc.add(id)
+	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.members.state == Operational && !m.detector.Isolated() {
+		m.members.consider(id)
 		m.enterGather(ReasonMergeOperational)
 		return
 	}
-	from := m.beginExtension()
+	from := m.control.beginExtension(m.id)
 	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
-	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
 	m.scheduleHeartbeat()
-}
-
-// beginExtension starts a frame that upstream ignores, and returns its offset in m.control.
-func (m *Machine) beginExtension() int {
-	from, c := len(m.control), wire.NoRing(m.id)
-	m.control = c.Append(m.control)
-	return from
-}
-
-// offeredSilence is silence_timeout, if this node would give up quorum within it.
-func (m *Machine) offeredSilence() time.Duration {
-	if m.cfg.Silence == 0 || m.cfg.Quorum != nil && !m.cfg.Quorum.Yields() {
-		return 0
-	}
-	return m.cfg.Silence
 }
 
 // watchToken restarts silence_timeout at a token.
@@ -147,29 +131,37 @@ func (m *Machine) probeMembers() {
 		return
 	}
 	// A representative that does not apply the timeout yet holds the token for longer, and a lost token is retransmitted late.
-	onlyHeld := !s.Probing() && m.state == Operational && m.tokenHeld
+	onlyHeld := !s.Probing() && m.members.state == Operational && m.order.tokenHeld
 	if onlyHeld {
 		m.cancelHold()
 	}
-	m.scratch.setMinus(m.proc, m.failed)
-	v := s.Tick(m.now, m.scratch, m.state == Commit || m.state == Recovery || m.state == Gather && m.agreed())
+	m.scratch.setMinus(m.members.proc, m.members.failed)
+	v := s.Tick(m.now, m.scratch, m.members.committing())
 	m.timers[timerSilence] = v.Next
 	if v.Heartbeat != nil && !onlyHeld {
-		from := m.beginExtension()
+		from := m.control.beginExtension(m.id)
 		m.control = v.Heartbeat.Append(m.control)
-		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+		m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
 	}
-	if v.Gather && m.state == Operational {
-		m.log.Noticef("No token for %d ms: probing all members.", m.now.Sub(m.tokenAt).Milliseconds())
+	if v.Gather && m.members.state == Operational {
+		m.log.Noticef("No token for %d ms: probing all members.", m.now.Sub(m.order.tokenAt).Milliseconds())
 		m.emit(Output{Kind: CheckInterfaces})
 		m.enterGather(ReasonTokenLostOperational)
 		m.stats.OperationalTokenLost++
 	}
 	if len(v.Failed) > 0 {
 		m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.detector.Terms().Applied.Milliseconds(), list("", v.Failed))
-		m.failed.addAll(v.Failed)
+		m.members.fail(v.Failed...)
 	}
 	if m.keepQuorum() || len(v.Failed) > 0 {
 		m.enterGather(ReasonConsensusTimeout)
 	}
+}
+
+// offeredSilence is silence_timeout, if this node would give up quorum within it.
+func (c *Config) offeredSilence() time.Duration {
+	if c.Silence == 0 || c.Quorum != nil && !c.Quorum.Yields() {
+		return 0
+	}
+	return c.Silence
 }

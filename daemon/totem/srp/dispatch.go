@@ -109,7 +109,7 @@ func (m *Machine) segment(frames [][]byte) (n int, visited bool) {
 			return n + 1, true
 		}
 	}
-	if hurry && m.state == Operational {
+	if hurry && m.members.state == Operational {
 		m.deliver()
 	}
 	return end, false

@@ -1,6 +1,8 @@
 package srp
 
 import (
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -14,6 +16,58 @@ type flowState struct {
 	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
 	milestone milestone     `handover:"-"`
 	wasIdle   bool          `handover:"-"` // at that visit, so the token may have been held since
+}
+
+// restart forgets the last ring.
+func (f *flowState) restart() { *f = flowState{} }
+
+// received takes a new message, and duplicate one that was retransmitted for another node.
+func (f *flowState) received(from totem.NodeID) { f.pace.heard(from) }
+func (f *flowState) duplicate()                 { f.pace.again++ }
+
+// windows returns how many messages may be sent in one visit and in one rotation.
+func (f *flowState) windows(c *Config) (visit, window uint32) { return f.pace.windows(c) }
+
+// beginVisit adapts the windows to the last rotation. It returns how many messages this visit may send, and the window of a
+// rotation. idle is set if the token may be held before the next visit.
+func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle bool, members int, backlog uint32) (allowed, window uint32) {
+	rotation := f.sinceToken(now)
+	if c.Adapt && !f.wasIdle {
+		f.pace.age(rotation, t.FCC == 0)
+	}
+	f.wasIdle = idle
+	f.pace.visit(c, t, rotation, members, backlog, &f.flow)
+	visit, window := f.windows(c)
+	allowed = f.flow.allowed(c, t, visit, window, members, backlog)
+	if allowed > 1 && c.buggify("one message per visit") {
+		allowed = 1
+	}
+	return allowed, window
+}
+
+// endVisit enters the messages of this visit, retransmissions included, in the token.
+func (f *flowState) endVisit(t *wire.Token, sent uint32) { f.flow.update(t, sent) }
+
+// tokenOverdue is the time of some rotations.
+func (f *flowState) tokenOverdue(state State) time.Duration {
+	const (
+		rotations  = 8
+		least      = 50 * time.Millisecond // processes stall for some milliseconds on every busy machine
+		unmeasured = 500 * time.Millisecond
+	)
+	if state != Operational || f.pace.took == 0 {
+		return unmeasured
+	}
+	return max(rotations*f.pace.took, least)
+}
+
+// retransmitInterval is the wait for the next token. A lost one stops the whole ring, so the configured time applies only
+// while that is idle.
+func (f *flowState) retransmitInterval(c *Config, state State, idle bool) time.Duration {
+	if !c.Adapt || idle {
+		return c.TokenRetransmit
+	}
+	return min(c.TokenRetransmit, f.tokenOverdue(state))
 }
 
 func (f *flowState) check(self totem.NodeID, members nodeSet, assert assertion) {
@@ -70,50 +124,4 @@ func (f *flowControl) update(t *wire.Token, sent uint32) {
 	t.Backlog += f.cbl - f.pbl
 	f.trc = sent
 	f.pbl = f.cbl
-}
-
-// backlog is the number of messages that wait for this node's token visit.
-func (m *Machine) backlog() uint32 {
-	if m.state == Recovery {
-		return uint32(m.retrans.count)
-	}
-	return uint32(max(m.src.Pending(m.waitingTransAck), 0))
-}
-
-// sendNew multicasts up to allowed new messages and returns how many. In RECOVERY these are messages of the old ring.
-func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
-	q := m.regular
-	if m.state == Recovery {
-		m.startRetransmit()
-		q = m.recovery
-	}
-	sent := uint32(0)
-	for sent < allowed && q.inRange(t.Seq.Next()) && !m.congestion().Full() {
-		var frame []byte
-		h := wire.Mcast{SystemFrom: m.id, Seq: t.Seq.Next(), ThisSeqno: m.thisSeqno, Ring: m.ring}
-		h.NodeID = m.id
-		if m.state == Recovery {
-			h.Encapsulated = true
-			frame = m.nextRecovered()
-		} else {
-			frame, h.Guarantee = m.nextFrame()
-		}
-		if frame == nil {
-			break
-		}
-		wire.PutMcastHeader(frame, &h)
-		t.Seq = t.Seq.Next()
-		m.thisSeqno++
-		q.put(t.Seq, item{frame: frame, systemFrom: m.id, source: m.id})
-		m.emit(Output{Kind: Multicast, Frame: frame})
-		m.congestion().Sending(t.Seq, len(frame), Original)
-		if !h.Encapsulated {
-			m.stats.McastTx++
-		}
-		m.stats.McastRx++ // in C the message comes back and is counted
-		m.high = t.Seq
-		sent++
-	}
-	m.updateARU(q)
-	return sent
 }

@@ -56,16 +56,16 @@ func (m *Machine) Hand(s *handover.State) {
 	saved := savedMachine{Machine: *m}
 	if s.Saving() {
 		saved.saveTimers()
-		saved.first.visits = 0 // the successor may have other terms to announce
+		saved.flow.announceAgain() // the successor may have other terms to announce
 	}
 	if s.Value("machine", &saved); !s.Restored() {
 		return
 	}
 	saved.restoreTimers()
 	*m = saved.Machine
-	m.first.visits = 0
-	m.detector.Members(m.memb, m.memb)
-	m.detector.Progress(m.now, m.tokenHeld)
+	m.flow.announceAgain()
+	m.detector.Members(m.members.memb, m.members.memb)
+	m.detector.Progress(m.now, m.order.tokenHeld)
 	m.checkRestored(s)
 }
 
@@ -79,7 +79,7 @@ func (m *savedMachine) saveTimers() {
 	for i, which := range timerPositions {
 		m.positional[i] = m.timers[which]
 		if which == timerSilence && m.cfg.Silence > 0 {
-			m.positional[i] = m.tokenAt.Add(m.cfg.Hold + m.cfg.Silence) // that release gives up the ring when it expires
+			m.positional[i] = m.order.tokenAt.Add(m.cfg.Hold + m.cfg.Silence) // that release gives up the ring when it expires
 		}
 	}
 }
@@ -102,15 +102,17 @@ func (m *savedMachine) restoreTimers() {
 // checkRestored adds to the invariants of every step those that only a hand-over can break.
 func (m *Machine) checkRestored(s *handover.State) {
 	s.Require(m.id == m.cfg.NodeID, "the state belongs to node %d, not %d", m.id, m.cfg.NodeID)
-	s.Require(m.regular.wellFormed() && m.recovery.wellFormed(), "a sort queue does not match its counters")
+	s.Require(m.order.wellFormed(), "a sort queue does not match its counters")
 	if !s.Restored() {
 		return
 	}
 	m.invariants(func(ok bool, what string) { s.Require(ok, "%s", what) })
-	if m.state == Operational && m.started && !m.left {
+	if m.members.state == Operational && m.started && !m.left {
 		s.Require(m.timers.running(timerToken), "the token timeout is not running")
 	}
 }
+
+func (o *ordering) wellFormed() bool { return o.regular.wellFormed() && o.recovery.wellFormed() }
 
 func (q *sortQueue) wellFormed() bool {
 	if q == nil {

@@ -9,7 +9,7 @@ import (
 
 // Wake releases a held token, because there is something to send.
 func (m *Machine) Wake(now clock.Instant) {
-	if m.begin(now) && m.tokenHeld {
+	if m.begin(now) && m.order.tokenHeld {
 		m.cancelHold()
 		m.end()
 	}
@@ -17,11 +17,9 @@ func (m *Machine) Wake(now clock.Instant) {
 
 // cancelHold asks the representative, which may be this node, to send on the token that it holds.
 func (m *Machine) cancelHold() {
-	if !m.tokenHeld {
-		return
+	if m.order.endHold() {
+		m.sendHoldCancel(false)
 	}
-	m.tokenHeld = false
-	m.sendHoldCancel(false)
 }
 
 // cancelRetry is the least interval at which a node that waits for the token repeats TOKEN_HOLD_CANCEL. The frame may have
@@ -30,37 +28,28 @@ const cancelRetry = 200 * time.Millisecond
 
 // postponeCancel adds jitter, so that one node's repetition suppresses those of the others.
 func (m *Machine) postponeCancel() {
-	m.start(timerCancel, max(cancelRetry, m.tokenOverdue())+time.Duration(m.rnd.Int63n(int64(cancelRetry/2))))
+	m.start(timerCancel, max(cancelRetry, m.flow.tokenOverdue(m.members.state))+time.Duration(m.rnd.Int63n(int64(cancelRetry/2))))
 }
 
-// endCancel is called for each token. A node that still lacks a message ends the next holds as well, which gives the transport
-// about two seconds to find another path. More would only hasten FAILED TO RECEIVE.
+// endCancel is called for each token.
 func (m *Machine) endCancel() {
-	const holds = 10
 	m.timers.stop(timerCancel)
-	m.cancelRepeated = false
-	if m.cfg.Adapt && m.tokenHeld && m.aru != m.lastSeq && m.aruCount < holds*m.cfg.SeqnoUnchangedConst {
+	if m.cfg.Adapt && m.order.lacksDuringHold(m.cfg.SeqnoUnchangedConst) {
 		m.postponeCancel()
 	}
 }
 
-// repeatHoldCancel makes the transport check its paths only once per wait, because a late token is no sign of a bad link.
-func (m *Machine) repeatHoldCancel() {
-	m.sendHoldCancel(!m.cancelRepeated)
-	m.cancelRepeated = true
-}
-
 func (m *Machine) sendHoldCancel(again bool) {
-	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.ring}
+	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
 	m.stats.TokenHoldCancelTx++
 	from := len(m.control)
 	m.control = c.Append(m.control)
-	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from), Again: again})
+	m.emit(Output{Kind: Multicast, Frame: m.control.since(from), Again: again})
 	// In C the frame comes back and has its effect then. The others see the same, and the message leaves a turn earlier.
 	m.stats.TokenHoldCancelRx++
 	m.holdCancelled()
 	if m.cfg.Adapt {
-		m.start(timerCancel, max(cancelRetry, m.tokenOverdue()))
+		m.start(timerCancel, max(cancelRetry, m.flow.tokenOverdue(m.members.state)))
 	}
 }
 
@@ -80,7 +69,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 			return
 		}
 		if msg, ok := wire.ParseDirect(frame, wire.HoldCancelLen, c.Foreign); ok {
-			if m.memb.has(c.NodeID) {
+			if m.members.memb.has(c.NodeID) {
 				m.emit(Output{Kind: Direct, From: c.NodeID, Frame: msg, Foreign: c.Foreign})
 			}
 			return
@@ -90,7 +79,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		return
 	}
 	m.stats.TokenHoldCancelRx++
-	if c.Ring != m.ring {
+	if c.Ring != m.members.ring {
 		return
 	}
 	m.holdCancelled()
@@ -100,30 +89,31 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 }
 
 func (m *Machine) holdCancelled() {
-	m.seqUnchanged = 0
+	m.order.holdCancelled()
 	m.detector.Waiting(m.now)
-	if m.isRep() {
+	if m.members.isRep(m.id) {
 		m.retransmitExpired()
-	} else if m.cfg.Adapt && m.state == Operational {
-		m.timers.advance(timerRetransmit, m.now.Add(m.retransmitInterval())) // the token may be lost instead of held
+	} else if m.cfg.Adapt && m.members.state == Operational {
+		wait := m.flow.retransmitInterval(&m.cfg, m.members.state, m.order.expectsHold())
+		m.timers.advance(timerRetransmit, m.now.Add(wait)) // the token may be lost instead of held
 	}
 }
 
 // hastenMergeDetect answers a node outside the ring. Otherwise an idle ring would announce itself only once per token hold.
 func (m *Machine) hastenMergeDetect() {
-	if m.cfg.Adapt && m.isRep() {
+	if m.cfg.Adapt && m.members.isRep(m.id) {
 		m.timers.advance(timerMerge, m.now.Add(m.cfg.Merge))
 	}
 }
 
 // sendMergeDetect tells nodes of other rings that this one exists.
 func (m *Machine) sendMergeDetect() {
-	d := wire.MergeDetect{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, Ring: m.ring}
+	d := wire.MergeDetect{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, Ring: m.members.ring}
 	m.stats.MembMergeDetectTx++
 	m.detector.MergeDetectSent()
 	from := len(m.control)
 	m.control = d.Append(m.control)
-	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.controlFrom(from)})
+	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control.since(from)})
 }
 
 // receiveMergeDetect handles a MERGE_DETECT. One of this node itself is ignored even if the ring has changed meanwhile.
@@ -134,7 +124,7 @@ func (m *Machine) receiveMergeDetect(frame []byte) {
 		return
 	}
 	m.stats.MembMergeDetectRx++
-	if d.Ring == m.ring || d.SystemFrom == m.id {
+	if d.Ring == m.members.ring || d.SystemFrom == m.id {
 		return
 	}
 	if d.SystemFrom == 0 {

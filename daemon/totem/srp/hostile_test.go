@@ -54,11 +54,11 @@ func (a *attacker) nodes(limit int) []totem.NodeID {
 
 func (a *attacker) number(m *Machine) seq.Num {
 	d := uint32(pick(a, 0, 1, 2, 3, 17, 60, queueSize-1, queueSize, queueSize+1, 1<<16, 1<<31, -1, -2, -queueSize))
-	return pick(a, m.aru, m.high, m.delivered, m.lastReleased, m.tokenSeq, m.oldHigh, seq.New(0)).Add(d)
+	return pick(a, m.order.aru, m.order.high, m.order.delivered, m.order.lastReleased, m.order.tokenSeq, m.recovery.oldHigh, seq.New(0)).Add(d)
 }
 
 func (a *attacker) ring(m *Machine) totem.RingID {
-	r := pick(a, m.ring, m.ring, m.ring, m.oldRing, totem.RingID{Rep: a.nodeID(), Seq: m.ring.Seq})
+	r := pick(a, m.members.ring, m.members.ring, m.members.ring, m.recovery.oldRing, totem.RingID{Rep: a.nodeID(), Seq: m.members.ring.Seq})
 	r.Seq += uint64(pick(a, 0, 0, 0, 4, -4, 1<<40))
 	if a.byte() == 255 {
 		r.Seq = ^uint64(0) - uint64(a.byte())
@@ -96,7 +96,7 @@ func (a *attacker) frame(m *Machine) []byte {
 	case 5:
 		c := &wire.CommitToken{Header: h, TokenSeq: a.number(m), Ring: a.ring(m), Addrs: a.nodes(5)}
 		if a.byte()%2 == 0 {
-			c.Addrs = pick(a, []totem.NodeID(m.newMemb), m.proc, m.memb)
+			c.Addrs = pick(a, []totem.NodeID(m.members.newMemb), m.members.proc, m.members.memb)
 		}
 		if len(c.Addrs) == 0 {
 			c.Addrs = []totem.NodeID{1}

@@ -13,35 +13,33 @@ import (
 
 // announceInstalled is needed from the first members only. There are two, because one may be the sick node.
 func (m *Machine) announceInstalled() {
-	if m.cfg.Adapt && len(m.newMemb) > 2 && m.installedBy < 2 {
-		from := m.beginExtension()
-		m.control = wire.AppendInstalled(m.control, m.ring)
-		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+	if m.cfg.Adapt && len(m.members.newMemb) > 2 && m.recovery.installedBy < 2 {
+		from := m.control.beginExtension(m.id)
+		m.control = wire.AppendInstalled(m.control, m.members.ring)
+		m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
 	}
 }
 
 // receiveInstalled reports whether a trailer is an announcement.
 func (m *Machine) receiveInstalled(from totem.NodeID, trailer []byte, foreign bool) bool {
 	ring, ok := wire.ParseInstalled(trailer, foreign)
-	if ok && m.cfg.Adapt && m.state == Recovery && ring == m.ring && m.newMemb.has(from) {
-		m.installedBy++
+	if ok && m.cfg.Adapt && m.members.state == Recovery && ring == m.members.ring && m.members.newMemb.has(from) {
+		m.recovery.memberInstalled()
 	}
 	return ok
 }
 
 // completeRecovery precedes a GATHER, and keeps what has been learned for it.
 func (m *Machine) completeRecovery() {
-	if m.state != Recovery || m.installedBy == 0 || m.rotationCount == 0 || m.failedToRecv {
+	if m.members.state != Recovery || !m.recovery.completable() || m.members.failedToRecv {
 		return
 	}
-	candidates, leavers := m.candidates(), slices.Clone(m.leavers)
+	candidates, leavers := m.members.candidates(), slices.Clone(m.members.leavers)
 	m.enterOperational()
-	m.failed.setMinus(m.memb, candidates)
-	m.proc.addAll(candidates)
-	m.leavers = slices.DeleteFunc(leavers, func(id totem.NodeID) bool { return !m.memb.has(id) })
+	m.members.resume(candidates, leavers)
 }
 
 // recovering reports whether a recovery is advancing. An eviction can wait for its end.
 func (m *Machine) recovering() bool {
-	return m.state == Recovery && m.now.Sub(m.tokenAt) < m.tokenOverdue()
+	return m.members.state == Recovery && m.now.Sub(m.order.tokenAt) < m.flow.tokenOverdue(m.members.state)
 }

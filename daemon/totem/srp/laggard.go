@@ -10,8 +10,8 @@ import (
 // the newest message.
 func (m *Machine) Laggard() (node totem.NodeID, newest seq.Num) {
 	var t wire.Token
-	if m.state != Operational || t.Parse(m.saved) != nil {
-		return 0, m.lastSeq
+	if m.members.state != Operational || t.Parse(m.order.saved) != nil {
+		return 0, m.order.lastSeq
 	}
 	return t.ARUAddr, t.Seq
 }

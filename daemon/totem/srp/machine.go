@@ -14,8 +14,9 @@ import (
 
 // Machine is the protocol of one processor. Its zero value is not usable; see [New].
 //
-// Each mechanism has its own state and invariants, and its methods see no other. The methods of Machine are the transitions
-// of the automaton, which combine them.
+// Each mechanism is a part with its own state and invariants. Machine reads the fields of a part, but only the part's methods
+// change them, and no part refers to Machine. The methods of Machine are the transitions of the automaton: they ask the parts
+// for decisions, and turn those into outputs, timers and statistics.
 type Machine struct {
 	// Set once.
 	cfg Config       `handover:"-"`
@@ -24,13 +25,13 @@ type Machine struct {
 	log Logger
 	src Source
 
-	ordering      `handover:",inline"`
-	membership    `handover:",inline"`
-	recoveryState `handover:",inline"`
-	flowState     `handover:",inline"`
-	detector      detector.Detector `handover:",inline"`
-	slices        sliceState        `handover:"-"`
-	forecast      forecast          `handover:",inline"`
+	order    ordering          `handover:",inline"`
+	members  membership        `handover:",inline"`
+	recovery recoveryState     `handover:",inline"`
+	flow     flowState         `handover:",inline"`
+	detector detector.Detector `handover:",inline"`
+	slices   sliceState        `handover:"-"`
+	forecast forecast          `handover:",inline"`
 
 	started         bool `handover:"started"`
 	left            bool `handover:"left"`
@@ -43,11 +44,16 @@ type Machine struct {
 	// The input being handled.
 	now     clock.Instant `handover:"now"`
 	outputs []Output      `handover:"-"`
-	control []byte        `handover:"-"` // control frames that outputs refer to
+	control controlFrames `handover:"-"`
 	pool    bufferPool    `handover:"-"`
 	scratch nodeSet       `handover:"-"`
 
-	diagnostics `handover:",inline"`
+	// Statistics and log lines. The protocol does not depend on them.
+	stats         Stats         `handover:"stats"`
+	visits        tokenStats    `handover:"visits"`
+	outageSince   clock.Instant `handover:"-"` // when delivery stopped
+	warnings      warnings      `handover:",inline"`
+	retransmitLog retransmitLog `handover:"-"`
 
 	// Decoded frames, kept for their storage.
 	in struct {
@@ -62,25 +68,14 @@ type Machine struct {
 	} `handover:"-"`
 }
 
-// diagnostics is the state of statistics and log lines. The protocol does not depend on it.
-type diagnostics struct {
-	stats  Stats      `handover:"stats"`
-	visits tokenStats `handover:"visits"`
-	// outageSince is when delivery stopped; see outageStart.
-	outageSince   clock.Instant `handover:"-"`
-	lastBad       clock.Instant `handover:"lastBad"` // last line about a frame of another program
-	lastForeign   clock.Instant `handover:"-"`       // of the warning about byte order
-	retransmitLog retransmitLog `handover:"-"`
-}
-
 var _ API = (*Machine)(nil)
 
 // New returns a machine that waits for the first report about its interface. It draws from rnd only for the jitter of timers.
 func New(cfg Config, rnd *rand.Rand, log Logger, src Source) *Machine {
 	cfg.normalize()
 	m := &Machine{cfg: cfg, id: cfg.NodeID, rnd: rnd, log: log, src: src, waitingTransAck: true}
-	m.ordering = newOrdering(&m.pool, seq.New(cfg.StartSeq))
-	m.state, m.receivedFlg, m.installSeq = Operational, true, m.startSeq
+	start := seq.New(cfg.StartSeq)
+	m.order, m.members, m.recovery = newOrdering(&m.pool, start), newMembership(), newRecovery(start)
 	m.timers.stopAll()
 	m.configureDetector()
 	if n := cfg.HeartbeatFailuresAllowed; n > 0 {
@@ -136,8 +131,10 @@ func (m *Machine) end() {
 	}
 }
 
+// emit adds an output. A node in quarantine exchanges only probes with the others, because a C node would start a membership
+// change at any other frame.
 func (m *Machine) emit(o Output) {
-	if o.Kind == Multicast && m.isolated() && !m.left {
+	if o.Kind == Multicast && m.detector.Isolated() && !m.left {
 		if !o.Loop {
 			return
 		}
@@ -145,16 +142,6 @@ func (m *Machine) emit(o Output) {
 	}
 	m.outputs = append(m.outputs, o)
 }
-
-// controlFrame returns a copy of a control frame that lives as long as the outputs do.
-func (m *Machine) controlFrame(frame []byte) []byte {
-	from := len(m.control)
-	m.control = append(m.control, frame...)
-	return m.controlFrom(from)
-}
-
-// controlFrom returns the control frame that has been appended since m.control had the length from.
-func (m *Machine) controlFrom(from int) []byte { return m.control[from:len(m.control):len(m.control)] }
 
 // Outputs returns what the last input wants done.
 func (m *Machine) Outputs() []Output { return m.outputs }
@@ -177,11 +164,8 @@ func (m *Machine) interfaceChange(now clock.Instant) {
 	}
 	if !m.started {
 		m.started = true
-		// Without the one a restarted representative could form the ring that it was in before, with aru 0, and make
-		// the others try to recover messages that they have freed.
-		m.ring = totem.RingID{Rep: m.id, Seq: m.cfg.StoredSeq + 1}
-		m.seqMax = m.ring.Seq
-		m.pause.lastAlive = now
+		m.members.start(m.id, m.cfg.StoredSeq)
+		m.pause.alive(now)
 		m.startPause()
 	}
 	m.enterGather(ReasonInterfaceChange)
@@ -228,17 +212,17 @@ func (m *Machine) Reconfigure(cfg Config) {
 func (m *Machine) Config() Config { return m.cfg }
 
 // State returns the state of the automaton. Before the first report about the interface it is OPERATIONAL.
-func (m *Machine) State() State { return m.state }
+func (m *Machine) State() State { return m.members.state }
 
 // Ring returns the current ring id; in COMMIT and RECOVERY, and in GATHER after one of them failed, that of the ring which
 // was attempted.
-func (m *Machine) Ring() totem.RingID { return m.ring }
+func (m *Machine) Ring() totem.RingID { return m.members.ring }
 
 // Members returns the members of the last installed ring.
-func (m *Machine) Members() []totem.NodeID { return m.memb }
+func (m *Machine) Members() []totem.NodeID { return m.members.memb }
 
 // TokenHeld tells whether Wake would do anything.
-func (m *Machine) TokenHeld() bool { return m.tokenHeld }
+func (m *Machine) TokenHeld() bool { return m.order.tokenHeld }
 
 // WaitingTransAck tells whether TransAck is due.
 func (m *Machine) WaitingTransAck() bool { return m.waitingTransAck }
@@ -248,57 +232,29 @@ func (m *Machine) Stats(now clock.Instant) Stats {
 	s := m.stats
 	s.FirewallEnabledOrNICFailure = s.ContinuousGather > continuousGatherMax
 	m.visits.fill(&s, now)
-	s.Visit, s.Window = m.pace.windows(&m.cfg)
-	s.Limited, s.TokenFirst = m.pace.limit, m.tokenGoesFirst()
+	s.Visit, s.Window = m.flow.windows(&m.cfg)
+	s.Limited, s.TokenFirst = m.flow.pace.limit, m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	return s
 }
 
 // Worthwhile returns how many queued messages are enough for the next visit of the token: it need not wait for more.
 func (m *Machine) Worthwhile() int {
-	visit, _ := m.pace.windows(&m.cfg)
+	visit, _ := m.flow.windows(&m.cfg)
 	return int(min(visit, startVisit))
 }
 
 // ClearStats sets all counters to zero.
 func (m *Machine) ClearStats() {
 	m.stats = Stats{}
-	m.visits = tokenStats{}
+	m.visits.reset()
 }
-
-// tokenAge is the time since the last token, or since the start.
-func (m *Machine) tokenAge() time.Duration {
-	if m.visits.n == 0 {
-		return 0
-	}
-	return m.now.Sub(m.visits.rx[m.visits.last])
-}
-
-func (m *Machine) isRep() bool { return m.ring.Rep == m.id }
 
 // dropped counts a frame that cannot be used.
 func (m *Machine) dropped() { m.stats.RxMsgDropped++ }
 
-// malformed counts a frame that violates its format. A line a second tells which program may have sent it.
+// malformed counts a frame that violates its format.
 func (m *Machine) malformed(frame []byte, err error) {
 	m.stats.RxMalformed++
 	m.stats.RxMsgDropped++
-	if m.lastBad != 0 && m.now.Sub(m.lastBad) < time.Second {
-		return
-	}
-	m.lastBad = m.now
-	if err == wire.ErrMagic {
-		m.log.Warningf("Received message has bad magic number (probably sent by %s).. Ignoring", wire.PeerHint(frame))
-		return
-	}
-	m.log.Warningf("Received message of %d bytes is invalid (%v)...  ignoring.", len(frame), err)
-}
-
-// warnOfByteOrder gives the reason why a ring with a node may never form, at most once a minute.
-func (m *Machine) warnOfByteOrder(node totem.NodeID) {
-	if m.lastForeign != 0 && m.now.Sub(m.lastForeign) < time.Minute {
-		return
-	}
-	m.lastForeign = m.now
-	m.log.Warningf("Node %d has a different byte order. The cluster can form only if all nodes run corosync-go, "+
-		"and application messages are not converted.", node)
+	m.warnings.malformed(m.log, m.now, frame, err)
 }

@@ -54,7 +54,7 @@ func TestWrapAround(t *testing.T) {
 				t.Errorf("start %x: node %d delivered %d", start, h.id, delivered(h))
 			}
 		}
-		if got := w.node(1).m.aru.Sub(seq.New(start)); got < 3000 {
+		if got := w.node(1).m.order.aru.Sub(seq.New(start)); got < 3000 {
 			t.Errorf("start %x: only %d numbers used", start, got)
 		}
 		if w.node(1).m.Stats(w.now).OperationalEntered != 2 {
@@ -259,7 +259,7 @@ func TestForceGatherAndInterfaces(t *testing.T) {
 // Nothing happens before the first report about the interface, and nothing after Leave.
 func TestBeforeAndAfter(t *testing.T) {
 	w := ring(t, 2, nil)
-	token := slices.Clone(w.node(1).m.saved)
+	token := slices.Clone(w.node(1).m.order.saved)
 	m := New(testConfig(2), rand.New(rand.NewSource(1)), noLog{}, &testSource{})
 	silent := func(when string) {
 		t.Helper()
@@ -296,7 +296,7 @@ func TestBeforeAndAfter(t *testing.T) {
 func TestMalformed(t *testing.T) {
 	w := ring(t, 2, nil)
 	m := w.node(1).m
-	token, join := m.saved, (&wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: 99}).Append(nil)
+	token, join := m.order.saved, (&wire.Join{Header: wire.Header{NodeID: 2}, SystemFrom: 2, RingSeq: 99}).Append(nil)
 	var bad [][]byte
 	for n := range len(token) {
 		bad = append(bad, token[:n])
@@ -471,7 +471,7 @@ func TestReasons(t *testing.T) {
 // More messages of the old ring than the queue of the new one holds when each member sends all of them: in C that never ends.
 func TestLargeRecovery(t *testing.T) {
 	w := ring(t, 3, func(c *Config) { c.WindowSize, c.MaxMessages = 1000, 500 })
-	first := w.node(1).m.high.Uint32()
+	first := w.node(1).m.order.high.Uint32()
 	w.drop = func(from, to *node, frame []byte) bool {
 		var m wire.Mcast
 		return to.id != 1 && m.Parse(frame) == nil && !m.Encapsulated && m.Seq.Uint32() == first+1
@@ -479,7 +479,7 @@ func TestLargeRecovery(t *testing.T) {
 	for range 12000 {
 		w.node(1).send(20)
 	}
-	for w.node(3).m.high.Uint32() < first+12000 {
+	for w.node(3).m.order.high.Uint32() < first+12000 {
 		w.runFor(time.Millisecond)
 	}
 	w.node(1).crash()

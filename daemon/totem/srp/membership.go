@@ -1,10 +1,13 @@
 package srp
 
 import (
+	"math/rand"
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // membership is the state of the agreement on a ring: the sets of section 6.1 of the paper. While no ring is installed, proc
@@ -27,6 +30,82 @@ type membership struct {
 	gatherSince clock.Instant `handover:"gatherSince"` // when GATHER was entered from another state
 	ringSince   clock.Instant `handover:"ringSince"`   // when the last ring was installed
 	shortLived  bool          `handover:"restless"`    // it lasted for less than the consensus timeout
+
+	scratch nodeSet `handover:"-"`
+}
+
+func newMembership() membership { return membership{state: Operational} }
+
+// start takes the ring sequence number that was stored last. Unless it is incremented, a restarted representative could form
+// the ring that it was in before, with aru 0, and make the others try to recover messages that they have freed.
+func (s *membership) start(self totem.NodeID, stored uint64) {
+	s.ring = totem.RingID{Rep: self, Seq: stored + 1}
+	s.seqMax = s.ring.Seq
+}
+
+func (s *membership) isRep(id totem.NodeID) bool { return s.ring.Rep == id }
+
+// isFellow reports whether a node is a member of the last ring other than self.
+func (s *membership) isFellow(self, id totem.NodeID) bool { return id != self && s.memb.has(id) }
+
+// candidates returns a copy of the members, or of those of the ring being formed.
+func (s *membership) candidates() (nodes nodeSet) {
+	nodes.setMinus(s.proc, s.failed)
+	return nodes
+}
+
+// propose prepares the proposal for a GATHER. The state changes only with awaitConsensus, because the first JOIN still
+// reports on the ring that is given up.
+func (s *membership) propose(c *Config, now clock.Instant, excluded []totem.NodeID) {
+	if s.state != Gather {
+		s.gatherSince = now
+	}
+	if s.state == Operational {
+		s.shortLived = now.Sub(s.ringSince) < c.Consensus
+	}
+	s.proc.add(c.NodeID)
+	s.proc.addAll(excluded)
+	s.failed.addAll(excluded)
+}
+
+// awaitConsensus enters GATHER, where all other nodes have to agree again.
+func (s *membership) awaitConsensus(self totem.NodeID) {
+	s.state, s.consensus = Gather, append(s.consensus[:0], self)
+}
+
+// consensusTimeout is the configured one, with the jitter of ruleJitterConsensus.
+func (s *membership) consensusTimeout(c *Config, rnd *rand.Rand) time.Duration {
+	if !s.shortLived || !c.uses(ruleJitterConsensus) {
+		return c.Consensus
+	}
+	return c.Consensus + time.Duration(rnd.Int63n(int64(c.Consensus/4)+1))
+}
+
+// joinInterval is longer once all have agreed. In a large ring, further JOINs mostly delay the commit token.
+func (s *membership) joinInterval(c *Config) time.Duration {
+	if slow := 3 * c.Join; c.Adapt && c.SendJoin > 0 && slow <= c.Consensus/10 && s.agreed() {
+		return slow
+	}
+	return c.Join
+}
+
+// join returns this node's proposal. Its lists are valid until that changes.
+func (s *membership) join(self totem.NodeID) wire.Join {
+	return wire.Join{Header: wire.Header{NodeID: self}, SystemFrom: self, RingSeq: s.ring.Seq, Proc: s.proc, Failed: s.failed}
+}
+
+// appendLeave appends the LEAVE of node self to dst.
+func (s *membership) appendLeave(dst []byte, self totem.NodeID) []byte {
+	s.scratch.setMinus(s.proc, nodeSet{self})
+	j := wire.Join{SystemFrom: self, RingSeq: s.ring.Seq, Proc: s.scratch}
+	// Receivers take the last entry for the one that leaves.
+	for _, id := range s.failed {
+		if id != self {
+			j.Failed = append(j.Failed, id)
+		}
+	}
+	j.Failed = append(j.Failed, self)
+	return j.Append(dst)
 }
 
 // proposal is the content of a JOIN.
@@ -38,14 +117,57 @@ type proposal struct {
 // includes reports whether the proposed ring has a node.
 func (p *proposal) includes(id totem.NodeID) bool { return p.proc.has(id) && !p.failed.has(id) }
 
-// matches reports whether a proposal equals this node's.
-func (s *membership) matches(p *proposal) bool {
-	return p.proc.equal(s.proc) && p.failed.equal(s.failed)
+// noteRingSeq takes the ring sequence number of a JOIN, which that of the next ring has to exceed.
+func (s *membership) noteRingSeq(n uint64) {
+	if later(n, s.seqMax) {
+		s.seqMax = n
+	}
 }
 
-// knows reports whether a proposal has nothing new, or comes from a failed node.
-func (s *membership) knows(p *proposal) bool {
-	return s.proc.hasAll(p.proc) && s.failed.hasAll(p.failed) || s.failed.has(p.from)
+func (s *membership) noteLeave(id totem.NodeID) { s.leavers.add(id) }
+
+// heeds reports whether a JOIN counts in the current state. Outside GATHER, one that does ends that state.
+func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64) bool {
+	older := later(s.ring.Seq, ringSeq)
+	switch s.state {
+	case Operational:
+		// A JOIN of a member that was sent before this ring was formed is history. One that declares this node failed is
+		// left to the token: acting on it, two partitions could chase each other forever.
+		return !p.failed.has(c.NodeID) && (!older || !s.memb.has(p.from))
+	case Commit, Recovery:
+		declines := s.state == Commit && c.uses(ruleAbandonDeclinedCommit) && s.isNews(c.NodeID, p)
+		return s.newMemb.has(p.from) && (!older || declines)
+	}
+	return true
+}
+
+// forgetOldFailures applies ruleForgetOldFailures. All members of a recovery had the same lists, so one with fewer failures
+// has installed this ring and started a new GATHER.
+func (s *membership) forgetOldFailures(p *proposal) {
+	if s.state == Recovery && !p.failed.hasAll(s.failed) {
+		s.proc, s.failed = append(s.proc[:0], s.newMemb...), s.failed[:0]
+	}
+}
+
+// countAgreement reports whether a proposal equals this node's. Its sender then agrees, unless it leaves.
+func (s *membership) countAgreement(p *proposal, leaves bool) bool {
+	equal := p.proc.equal(s.proc) && p.failed.equal(s.failed)
+	if equal && !leaves {
+		s.consensus.add(p.from)
+	}
+	return equal
+}
+
+// isEarlyRejection reports whether ruleIgnoreEarlyRejection applies to a proposal.
+func (s *membership) isEarlyRejection(c *Config, now clock.Instant, p *proposal) bool {
+	return now.Sub(s.gatherSince) < c.Join && c.uses(ruleIgnoreEarlyRejection) && p.failed.has(c.NodeID) && !s.memb.has(p.from)
+}
+
+// isNews reports whether a proposal has something new, from a node that has not failed. One that bears the name of node self
+// but not its lists was sent by somebody else, or before a restart.
+func (s *membership) isNews(self totem.NodeID, p *proposal) bool {
+	known := s.proc.hasAll(p.proc) && s.failed.hasAll(p.failed)
+	return !known && !s.failed.has(p.from) && p.from != self
 }
 
 // merge adds a proposal to that of node self, and reports whether that grew. A sender that lists self as failed has failed
@@ -80,6 +202,58 @@ func (s *membership) failDissenters() {
 		s.failed = slices.DeleteFunc(s.failed, func(id totem.NodeID) bool { return !s.proc.has(id) })
 	}
 	s.failed.addAll(dissenters)
+}
+
+// committing reports whether the next ring is agreed, but not yet installed.
+func (s *membership) committing() bool {
+	return s.state == Commit || s.state == Recovery || s.state == Gather && s.agreed()
+}
+
+// conclude returns the next ring, if there is consensus and node self is its lowest member. Otherwise members is nil; it is
+// valid until the next call of a method. A node that failed to receive forms a ring alone, once the others agree to continue
+// without it.
+func (s *membership) conclude(self totem.NodeID) (ring totem.RingID, members nodeSet) {
+	if !s.agreed() {
+		return totem.RingID{}, nil
+	}
+	if s.failedToRecv {
+		s.failedToRecv, s.proc, s.failed = false, append(s.proc[:0], self), s.failed[:0]
+	}
+	s.scratch.setMinus(s.proc, s.failed)
+	if len(s.scratch) == 0 || s.scratch[0] != self {
+		return totem.RingID{}, nil
+	}
+	return totem.RingID{Rep: self, Seq: s.seqMax + 4}, s.scratch
+}
+
+// expects reports whether a commit token is for a new ring of the proposed members.
+func (s *membership) expects(c *wire.CommitToken) bool {
+	s.scratch.setMinus(s.proc, s.failed)
+	// A C daemon believes any number. What it takes for later, at the end of the circle, is no old ring either.
+	return s.scratch.equal(c.Addrs) && (later(c.Ring.Seq, s.ring.Seq) || c.Ring.Seq > s.ring.Seq)
+}
+
+// commitTo adopts the ring of a commit token whose last filled entry is this node's.
+func (s *membership) commitTo(c wire.CommitToken) {
+	s.newMemb.set(c.Addrs)
+	s.target = c.Addrs[c.MembIndex%len(c.Addrs)]
+	s.ring, s.seqMax = c.Ring, c.Ring.Seq
+}
+
+// confirmedBy reports whether all members of the new ring have filled in a commit token. An incomplete one is a duplicate of
+// the first rotation.
+func (s *membership) confirmedBy(c *wire.CommitToken) bool {
+	return c.Ring == s.ring && c.MembIndex == len(c.Addrs) && s.newMemb.equal(c.Addrs)
+}
+
+// enter completes the transition to COMMIT or RECOVERY. The timers that it has started depend on the state before.
+func (s *membership) enter(state State) { s.state = state }
+
+// resume restores the candidates and leavers that were known before a ring was installed only to be given up.
+func (s *membership) resume(candidates, leavers nodeSet) {
+	s.failed.setMinus(s.memb, candidates)
+	s.proc.addAll(candidates)
+	s.leavers = slices.DeleteFunc(leavers, func(id totem.NodeID) bool { return !s.memb.has(id) })
 }
 
 // install makes the ring that was being formed the current one.

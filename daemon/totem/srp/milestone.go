@@ -32,13 +32,17 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 	return !first
 }
 
+// progressed reports whether a visit has reached the milestone.
+func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent, backlog uint32) bool {
+	return f.milestone.reached(t, delivered, sent, min(backlog, uint32(milestoneBytes/max(c.NetMTU, 1))))
+}
+
 // noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it waits
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
-	// One rotation before the hold, other members already retransmit the token at the slow interval.
-	idle := t.ARU == t.Seq && (m.tokenHeld || m.seqUnchanged >= max(m.cfg.SeqnoUnchangedConst-1, 1))
-	waiting := min(m.backlog(), uint32(milestoneBytes/max(m.cfg.NetMTU, 1)))
-	if !m.waitingTransAck && m.milestone.reached(t, m.delivered, sent, waiting) || idle {
+	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
+	backlog := m.backlog()
+	if !m.waitingTransAck && m.flow.progressed(&m.cfg, t, m.order.delivered, sent, backlog) || idle {
 		m.detector.Progress(m.now, idle)
 	}
 }

@@ -32,6 +32,26 @@ type recoveryState struct {
 	receivedFlg     bool    `handover:"receivedFlg"`
 }
 
+// recoverySource yields the messages of the old ring that this node sends again, encapsulated, on the new one. The old queue
+// does not change during RECOVERY, so the messages stay there until it is their turn.
+type recoverySource struct {
+	next  seq.Num `handover:"next"`  // where to go on looking
+	count int     `handover:"count"` // messages left
+}
+
+func newRecovery(start seq.Num) recoveryState {
+	return recoveryState{installSeq: start, receivedFlg: true}
+}
+
+// saveOldRing returns false if an earlier attempt at a new ring has saved the old one already.
+func (r *recoveryState) saveOldRing(ring totem.RingID, aru, high seq.Num) bool {
+	if r.oldSaved {
+		return false
+	}
+	r.oldSaved, r.oldRing, r.oldARU, r.oldHigh = true, ring, aru, high
+	return true
+}
+
 // fillCommitEntry fills this node's entry. received_flg says that nothing has to be recovered for this node: it has no gap,
 // and no member of its old ring seen so far has more.
 func (r *recoveryState) fillCommitEntry(delivered seq.Num) {
@@ -76,6 +96,77 @@ func (r *recoveryState) findTransitional(oldMembers nodeSet) (low seq.Num, compl
 	return low, complete
 }
 
+// begin starts the recovery that the complete commit token describes. order holds the old ring's messages.
+func (r *recoveryState) begin(c *Config, log Logger, order *ordering, oldMembers nodeSet) {
+	r.retrans, r.originated, r.setRetransFlg = recoverySource{}, false, false
+	if low, complete := r.findTransitional(oldMembers); complete {
+		log.Debugf("Did not need to originate any messages in recovery.")
+	} else {
+		r.originateFrom(log, order, low)
+	}
+	r.installSeq, r.recoveryVisits, r.installedBy = order.startSeq, 0, 0
+	if c.uses(ruleBoundedRecovery) {
+		r.retransFlgCount, r.rotationCount = 0, 0
+	}
+}
+
+// originateFrom prepares to retransmit all messages of the old ring after low that this node has. Every member does, so
+// duplicates are to be expected.
+func (r *recoveryState) originateFrom(log Logger, order *ordering, low seq.Num) {
+	n := r.oldHigh.Sub(low)
+	if n > queueSize {
+		// An aru that is this far behind was not sent by this protocol: everything that is here must do.
+		n = queueSize
+		low = seq.New(r.oldHigh.Uint32() - queueSize)
+	}
+	log.Debugf("copying all old ring messages from %v-%v.", low.Next(), r.oldHigh)
+	r.retrans.next = low.Next()
+	for s := low.Next(); n > 0; n, s = n-1, s.Next() {
+		if order.markPending(s) {
+			r.retrans.count++
+		}
+	}
+	log.Debugf("Originated %d messages in RECOVERY.", r.retrans.count)
+}
+
+// firstToken makes t the token with which the representative starts the new ring.
+func (r *recoveryState) firstToken(t *wire.Token, ring totem.RingID, start seq.Num) {
+	// All members lower the aru: the representative when the token comes back, the others when they see it.
+	*t = wire.Token{Ring: ring, Seq: start, TokenSeq: start, ARU: start.Prev(), ARUAddr: ring.Rep, RTR: t.RTR[:0]}
+	r.setRetransFlg = r.retrans.count > 0
+	if r.setRetransFlg {
+		t.RetransFlg = 1
+	}
+}
+
+// noteRecovered removes a message that another member has retransmitted from what this node is going to send: all members
+// will have it from there.
+func (r *recoveryState) noteRecovered(order *ordering, inner []byte) {
+	var in wire.Mcast
+	if r.retrans.count == 0 || in.Parse(inner) != nil || in.Ring != r.oldRing {
+		return
+	}
+	if in.Seq.Sub(r.retrans.next) <= r.oldHigh.Sub(r.retrans.next) && order.markRecovered(in.Seq) {
+		r.retrans.count--
+	}
+}
+
+// nextRecovered returns the next old message with space for the outer header in front; nil if there is none.
+func (r *recoveryState) nextRecovered(order *ordering) []byte {
+	for r.retrans.count > 0 {
+		frame := order.encapsulate(r.retrans.next)
+		r.retrans.next = r.retrans.next.Next()
+		if frame != nil {
+			r.retrans.count--
+			return frame
+		}
+	}
+	return nil
+}
+
+// gained takes a message of the old ring that this node did not have before.
+func (r *recoveryState) gained(s seq.Num) { r.oldHigh = seq.Max(r.oldHigh, s) }
+
 // highDelivered returns the last message of the old ring that a member of the transitional set has delivered. That member knew
 // the safe messages up to there to be on all members of the old ring. The commit token gives all of the set the same number.
 func (r *recoveryState) highDelivered() seq.Num {
@@ -119,6 +210,31 @@ func (r *recoveryState) finished(t *wire.Token, aru seq.Num) bool {
 	}
 	return r.rotationCount == 2
 }
+
+// recoveryStuckRotations is how many rotations without a new message a recovery may take while retrans_flg says that there are
+// some. Who has one sends it at its next visit, so a few are enough; the number is that of an idle ring in OPERATIONAL.
+const recoveryStuckRotations = 30
+
+// stuck counts a visit, and reports whether the recovery is not going to end: retrans_flg is set, but nobody will clear it; or
+// there were more visits than a full queue takes with one message each.
+func (r *recoveryState) stuck(c *Config, t *wire.Token, idleRotations int) bool {
+	if !c.uses(ruleBoundedRecovery) {
+		return false
+	}
+	r.recoveryVisits++
+	// After an abandoned recovery, a C node can install the next ring too early. It then sends new messages, and accepts no old ones.
+	premature := r.retransFlgCount > recoveryStuckRotations && t.ARU.LT(r.installSeq) && r.installSeq.LT(t.Seq)
+	return premature || t.RetransFlg != 0 && idleRotations > recoveryStuckRotations || r.recoveryVisits > queueSize+c.FailRecvConst
+}
+
+// memberInstalled takes the announcement that another member has completed this recovery.
+func (r *recoveryState) memberInstalled() { r.installedBy++ }
+
+// completable reports whether this node may install the ring without the last token.
+func (r *recoveryState) completable() bool { return r.installedBy != 0 && r.rotationCount != 0 }
+
+// abandon gives up the ring being formed, if any. The old one stays saved for the next attempt.
+func (r *recoveryState) abandon() { r.originated = false }
 
 // end discards the old ring. ring takes its place.
 func (r *recoveryState) end(ring totem.RingID) {

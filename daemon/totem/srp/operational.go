@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/totem"
-	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
@@ -15,23 +14,23 @@ import (
 func (m *Machine) enterOperational() {
 	m.log.Debugf("Resetting old ring state")
 	m.unwrapRecovered()
-	m.deliverTo(m.oldHigh, m.highDelivered())
+	m.deliverTo(m.recovery.oldHigh, m.recovery.highDelivered())
 
 	var left, joined nodeSet
-	left.setMinus(m.memb, m.trans)
-	joined.setMinus(m.newMemb, m.trans)
+	left.setMinus(m.members.memb, m.recovery.trans)
+	joined.setMinus(m.members.newMemb, m.recovery.trans)
 
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
-		Type: totem.TransitionalConfiguration, Ring: m.ring, Members: slices.Clone(m.trans), Left: left}})
-	m.deliverTo(m.oldHigh, m.oldHigh)
+		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})
+	m.deliverTo(m.recovery.oldHigh, m.recovery.oldHigh)
 	// From here on new messages go to the other queue, so that those of the synchronisation come first. What is delivered
 	// still belongs to the old ring, and to the assembly set that was in use there.
 	m.waitingTransAck = true
 	m.emit(Output{Kind: SendTransitional, On: true})
-	m.deliverBehindGaps(m.oldHigh)
+	m.order.deliverBehindGaps(m.recovery.oldHigh, m.recovery.deliverMemb, m.deliverItem)
 	m.emit(Output{Kind: ReceiveTransitional, On: true})
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
-		Type: totem.RegularConfiguration, Ring: m.ring, Members: slices.Clone(m.newMemb), Joined: joined}})
+		Type: totem.RegularConfiguration, Ring: m.members.ring, Members: slices.Clone(m.members.newMemb), Joined: joined}})
 
 	m.logMembership(joined, left)
 	m.stats.OperationalEntered++
@@ -40,23 +39,23 @@ func (m *Machine) enterOperational() {
 		m.stats.Formation = m.now.Sub(m.outageSince)
 	}
 
-	m.detector.Installed(m.now, m.newMemb, m.failed)
-	m.detector.Members(m.newMemb, m.trans)
-	m.forecast.installed(m.newMemb)
-	m.installQueue()
-	m.recoveryState.end(m.ring)
-	m.install(m.now)
-	m.pause.lastAlive = m.now
+	m.detector.Installed(m.now, m.members.newMemb, m.members.failed)
+	m.detector.Members(m.members.newMemb, m.recovery.trans)
+	m.forecast.installed(m.members.newMemb)
+	m.order.installQueue()
+	m.recovery.end(m.members.ring)
+	m.members.install(m.now)
+	m.pause.alive(m.now)
 	m.startPause()
 	m.scheduleHeartbeat()
 }
 
 // unwrapRecovered puts messages that were recovered into the queue of the old ring.
 func (m *Machine) unwrapRecovered() {
-	m.log.Debugf("recovery to regular %v-%v", m.startSeq.Next(), m.aru)
-	for s := m.startSeq; s != m.aru; {
+	m.log.Debugf("recovery to regular %v-%v", m.order.startSeq.Next(), m.order.aru)
+	for s := m.order.startSeq; s != m.order.aru; {
 		s = s.Next()
-		outer := m.recovery.get(s)
+		outer := m.order.message(Recovery, s)
 		if outer == nil {
 			continue
 		}
@@ -67,22 +66,22 @@ func (m *Machine) unwrapRecovered() {
 			continue
 		}
 		// Members that come from another ring have sent messages of that.
-		if in.Ring != m.oldRing || in.Encapsulated || !m.sentBy(in, m.memb) {
+		if in.Ring != m.recovery.oldRing || in.Encapsulated || !sentBy(in, m.members.memb) {
 			continue
 		}
-		if m.store(m.regular, in, frame) {
-			m.oldHigh = seq.Max(m.oldHigh, in.Seq)
+		if m.store(Operational, in, frame) {
+			m.recovery.gained(in.Seq)
 		}
 	}
 }
 
 func (m *Machine) logMembership(joined, left nodeSet) {
 	var lost nodeSet
-	lost.setMinus(left, m.leavers)
+	lost.setMinus(left, m.members.leavers)
 	m.log.Debugf("entering OPERATIONAL state.")
 	// Said behind the configuration changes, as in C: who reads the log finds the services' lines before it.
 	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("A new membership (%v) was formed. Members%s%s",
-		m.ring, list(" joined:", joined), list(" left:", left))})
+		m.members.ring, list(" joined:", joined), list(" left:", left))})
 	if len(lost) > 0 {
 		m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Failed to receive the leave message.%s", list(" failed:", lost))})
 	}

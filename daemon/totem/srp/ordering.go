@@ -43,8 +43,83 @@ func newOrdering(pool *bufferPool, start seq.Num) ordering {
 	return o
 }
 
+// queue returns the sort queue that is in use in a state.
+func (o *ordering) queue(state State) *sortQueue {
+	if state == Recovery {
+		return o.recovery
+	}
+	return o.regular
+}
+
+// message returns message s, or nil if it is not held.
+func (o *ordering) message(state State, s seq.Num) *item { return o.queue(state).get(s) }
+
+func (o *ordering) inRange(state State, s seq.Num) bool { return o.queue(state).inRange(s) }
+
+// lacks reports whether message s is not held, and could be.
+func (o *ordering) lacks(state State, s seq.Num) bool {
+	return o.inRange(state, s) && o.message(state, s) == nil
+}
+
+// store keeps a copy of a frame, and returns true, if that message is lacking.
+func (o *ordering) store(state State, in *wire.Mcast, frame []byte) bool {
+	if !o.lacks(state, in.Seq) {
+		return false
+	}
+	q := o.queue(state)
+	b := q.pool.get(len(frame))
+	copy(b, frame)
+	q.put(in.Seq, item{frame: b, systemFrom: in.SystemFrom, source: in.NodeID, foreign: in.Foreign})
+	return true
+}
+
+// received follows store for a message of the current ring.
+func (o *ordering) received(state State, s seq.Num) {
+	o.high = seq.Max(o.high, s)
+	o.updateARU(state)
+}
+
+// originate gives a frame its header with the token's next number, which must be in range, and takes ownership of it.
+func (o *ordering) originate(state State, t *wire.Token, self totem.NodeID, frame []byte, g totem.Guarantee) {
+	t.Seq = t.Seq.Next()
+	wire.PutMcastHeader(frame, &wire.Mcast{
+		Header:     wire.Header{NodeID: self, Encapsulated: state == Recovery},
+		SystemFrom: self, Seq: t.Seq, ThisSeqno: o.thisSeqno, Ring: t.Ring, Guarantee: g,
+	})
+	o.thisSeqno++
+	o.queue(state).put(t.Seq, item{frame: frame, systemFrom: self, source: self})
+	o.high = t.Seq
+}
+
+// request adds to the token what this node misses, and returns the number of new requests. A message is requested when it was
+// missing at some visits: it may have been overtaken by the token.
+func (o *ordering) request(c *Config, state State, t *wire.Token, tokenFirst bool, partial *sliceState) uint64 {
+	limit := wire.MaxRTR
+	if c.buggify("retransmit list full") {
+		limit = min(len(t.RTR)+1, limit)
+	}
+	visits := uint32(c.MissCountConst)
+	if tokenFirst {
+		visits = max(visits, missing)
+	}
+	q, before := o.queue(state), len(t.RTR)
+	for n, s := t.Seq.Sub(o.aru), o.aru.Next(); n > 0 && len(t.RTR) < limit && q.inRange(s); n, s = n-1, s.Next() {
+		if q.get(s) != nil || q.miss(s) < visits {
+			continue
+		}
+		partial.request(t, s)
+	}
+	return uint64(len(t.RTR) - before)
+}
+
+// canBeMissing reports whether a request on a token is for a message that has been sent and not released.
+func (o *ordering) canBeMissing(state State, t *wire.Token, r wire.RTR) bool {
+	return r.Ring == t.Ring && o.inRange(state, r.Seq) && t.Seq.Sub(r.Seq) < queueSize
+}
+
 // updateARU advances aru over what has been received without a gap.
-func (o *ordering) updateARU(q *sortQueue) {
+func (o *ordering) updateARU(state State) {
+	q := o.queue(state)
 	for o.aru != o.high && q.get(o.aru.Next()) != nil {
 		o.aru = o.aru.Next()
 	}
@@ -66,21 +141,28 @@ func (o *ordering) updateTokenARU(t *wire.Token, previous seq.Num, self totem.No
 	}
 }
 
-// expectsHold reports whether the ring is idle, so that a late token is no loss.
-func (o *ordering) expectsHold() bool { return o.tokenHeld && o.seqUnchanged > 0 }
+// deliverInOrder delivers the messages up to end. It stops at a gap, and at a safe message after stable.
+func (o *ordering) deliverInOrder(end, stable seq.Num, deliver func(*item)) {
+	for o.delivered != end {
+		next := o.delivered.Next()
+		it := o.regular.get(next)
+		if it == nil || stable.LT(next) && it.safe() {
+			return
+		}
+		o.delivered = next
+		deliver(it)
+	}
+}
 
-// nextInOrder returns the next message to deliver, up to end; nil at a gap, and at a safe message after stable.
-func (o *ordering) nextInOrder(end, stable seq.Num) *item {
-	if o.delivered == end {
-		return nil
+// deliverBehindGaps delivers what is held up to end, over gaps, but only from the given originators: the missing messages of
+// other nodes might have been the cause of their later ones.
+func (o *ordering) deliverBehindGaps(end seq.Num, originators nodeSet, deliver func(*item)) {
+	for n := end.Sub(o.delivered); n > 0 && n <= queueSize; n-- {
+		o.delivered = o.delivered.Next()
+		if it := o.regular.get(o.delivered); it != nil && originators.has(it.systemFrom) {
+			deliver(it)
+		}
 	}
-	next := o.delivered.Next()
-	it := o.regular.get(next)
-	if it == nil || stable.LT(next) && it.safe() {
-		return nil
-	}
-	o.delivered = next
-	return it
 }
 
 // releaseDelivered frees the messages that the aru of two tokens in a row has passed, and that have been delivered here.
@@ -103,6 +185,47 @@ func (o *ordering) restart() {
 	o.recovery.reset(o.startSeq.Next())
 	o.aru, o.high, o.lastReleased, o.tokenSeq = o.startSeq, o.startSeq, o.startSeq, o.startSeq.Prev()
 	o.aruCount, o.seqUnchanged, o.discardToken = 0, 0, false
+}
+
+// rewind returns to the old ring's numbers when a recovery is abandoned.
+func (o *ordering) rewind(aru, high seq.Num) { o.aru, o.high = aru, high }
+
+// recoverable returns message s of the old ring if it can be encapsulated.
+func (o *ordering) recoverable(s seq.Num) *item {
+	if it := o.regular.get(s); it != nil && len(it.frame)+wire.McastHeaderLen <= wire.MaxFrame {
+		return it
+	}
+	return nil
+}
+
+// markPending makes message s of the old ring one to be recovered, and reports whether it can be.
+func (o *ordering) markPending(s seq.Num) bool {
+	it := o.recoverable(s)
+	if it != nil {
+		it.recovered = false
+	}
+	return it != nil
+}
+
+// markRecovered notes that another member has recovered message s, and reports whether it was pending.
+func (o *ordering) markRecovered(s seq.Num) bool {
+	it := o.recoverable(s)
+	if it == nil || it.recovered {
+		return false
+	}
+	it.recovered = true
+	return true
+}
+
+// encapsulate returns a copy of message s with space for the outer header in front, or nil if it is not pending.
+func (o *ordering) encapsulate(s seq.Num) []byte {
+	it := o.recoverable(s)
+	if it == nil || it.recovered {
+		return nil
+	}
+	b := o.recovery.pool.get(wire.McastHeaderLen + len(it.frame))
+	copy(b[wire.McastHeaderLen:], it.frame)
+	return b
 }
 
 // installQueue makes the queue of the new ring the regular one. All that it holds was encapsulated and is done with.

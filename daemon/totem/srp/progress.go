@@ -27,18 +27,10 @@ type Progress struct {
 
 // Progress is cheap enough for every iteration of the event loop.
 func (m *Machine) Progress() Progress {
-	p := Progress{Forming: m.state != Operational, Reason: m.stats.Reason, TokenAt: m.tokenAt, Since: m.outageSince}
-	p.TokenSeq, p.Missing, p.Received = m.tokenSeq, !p.Forming && m.lastARU.LT(m.lastSeq), m.lastARU
+	p := Progress{Forming: m.members.state != Operational, Reason: m.stats.Reason, TokenAt: m.order.tokenAt, Since: m.outageSince}
+	p.TokenSeq, p.Missing, p.Received = m.order.tokenSeq, !p.Forming && m.order.lastARU.LT(m.order.lastSeq), m.order.lastARU
 	if clique := m.detector.Clique(); len(clique.Shut) > 0 {
 		p.Unheard = clique.Pairs
 	}
 	return p
-}
-
-// outageStart is called when the ring is given up. If the token is overdue, delivery stopped with its last visit.
-func (m *Machine) outageStart() clock.Instant {
-	if m.tokenAt != 0 && (m.detector.Suspicion.Probing() || m.now.Sub(m.tokenAt) > max(m.cfg.TokenRetransmit, m.cfg.Hold+m.cfg.Hold/4)) {
-		return m.tokenAt
-	}
-	return m.now
 }

@@ -57,8 +57,8 @@ type recordedSource struct {
 func (s *recordedSource) Flush() {
 	s.ready = s.ready[:0]
 	for n := s.p.m.in.token.Seq.Next(); ; n = n.Next() {
-		d, ok := s.p.mcasts[[2]any{s.p.m.ring, n}]
-		if !ok || d.at >= s.p.horizon || d.at.Sub(s.p.now) > 3*time.Millisecond || s.p.m.state == Recovery {
+		d, ok := s.p.mcasts[[2]any{s.p.m.members.ring, n}]
+		if !ok || d.at >= s.p.horizon || d.at.Sub(s.p.now) > 3*time.Millisecond || s.p.m.members.state == Recovery {
 			return
 		}
 		s.ready = append(s.ready, d.frame[wire.McastHeaderLen:])
@@ -305,29 +305,29 @@ func running(members ...totem.NodeID) func(p *player, first datagram) {
 		if err := t.Parse(first.frame); err != nil {
 			p.t.Fatal(err)
 		}
-		m.thisSeqno = p.seqno
+		m.order.thisSeqno = p.seqno
 		m.started = true
-		m.state = Operational
-		m.ring, m.oldRing = t.Ring, t.Ring
-		m.seqMax = t.Ring.Seq
+		m.members.state = Operational
+		m.members.ring, m.recovery.oldRing = t.Ring, t.Ring
+		m.members.seqMax = t.Ring.Seq
 		m.waitingTransAck = false
-		for _, s := range []*nodeSet{&m.memb, &m.newMemb, &m.proc} {
+		for _, s := range []*nodeSet{&m.members.memb, &m.members.newMemb, &m.members.proc} {
 			s.set(members)
 		}
-		m.target = members[(slices.Index(members, p.id)+1)%len(members)]
-		m.aru, m.high, m.delivered, m.lastReleased = t.Seq, t.Seq, t.Seq, t.Seq
-		m.lastARU, m.lastSeq = t.ARU, t.Seq
-		m.regular.reset(t.Seq.Next())
-		m.tokenSeq = t.TokenSeq.Prev() // of a token that it sent; of one that it will receive in any case less
-		m.seqUnchanged = 1000
+		m.members.target = members[(slices.Index(members, p.id)+1)%len(members)]
+		m.order.aru, m.order.high, m.order.delivered, m.order.lastReleased = t.Seq, t.Seq, t.Seq, t.Seq
+		m.order.lastARU, m.order.lastSeq = t.ARU, t.Seq
+		m.order.regular.reset(t.Seq.Next())
+		m.order.tokenSeq = t.TokenSeq.Prev() // of a token that it sent; of one that it will receive in any case less
+		m.order.seqUnchanged = 1000
 		m.pause.lastAlive = p.now
 		m.startPause()
 		m.startToken()
 		m.startRetransmit()
-		if m.isRep() {
-			m.saved = slices.Clone(first.frame)
+		if m.members.isRep(m.id) {
+			m.order.saved = slices.Clone(first.frame)
 			m.timers[timerHold] = first.at
-			m.tokenHeld = true
+			m.order.tokenHeld = true
 		}
 	}
 }

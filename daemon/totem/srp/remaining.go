@@ -42,6 +42,7 @@ type forecast struct {
 	heardSince clock.Instant `handover:"heardSince"`
 	// remaining are the nodes that the next ring may have, as reported last.
 	remaining nodeSet `handover:"remaining"`
+	scratch   nodeSet `handover:"-"`
 }
 
 // maxTried is how many rings that failed to form are kept in mind.
@@ -106,52 +107,57 @@ func (f *forecast) gone(now clock.Instant, id totem.NodeID, state State, timeout
 		state != Recovery && f.company && now.Sub(f.heardSince) >= timeout && !f.heard.has(id)
 }
 
-// isFellow reports whether a node is another member of the last ring.
-func (m *Machine) isFellow(id totem.NodeID) bool { return id != m.id && m.memb.has(id) }
+// admitted takes the sender of a JOIN that the membership protocol has processed.
+func (f *forecast) admitted(from totem.NodeID) { f.heard.add(from) }
 
 // missed reports whether a ring is a later one than this node's last, and one that it had no part in.
-func (m *Machine) missed(ring totem.RingID) bool {
-	return later(ring.Seq, m.oldRing.Seq) && !slices.Contains(m.forecast.tried, ring)
+func (f *forecast) missed(ring, last totem.RingID) bool {
+	return later(ring.Seq, last.Seq) && !slices.Contains(f.tried, ring)
+}
+
+// heardCommit takes note of the last rings of the members that have filled their entry of c. Who was alone on its ring has
+// most likely just been started.
+func (f *forecast) heardCommit(c wire.CommitToken, s *membership, self totem.NodeID, last totem.RingID) {
+	filled := c.Members[:c.MembIndex]
+	for i, e := range filled {
+		id := c.Addrs[i]
+		same := func(o wire.CommitMember) bool { return o.Ring == e.Ring }
+		if s.isFellow(self, id) && f.missed(e.Ring, last) && (e.Ring.Rep != id || slices.ContainsFunc(filled[i+1:], same)) {
+			f.strayed.add(id)
+		}
+	}
+}
+
+// revise replaces f.remaining, and returns true, if one of those nodes can no longer be in the next ring.
+func (f *forecast) revise(c *Config, now clock.Instant, s *membership, lost nodeSet) bool {
+	timeout := max(c.Token/4, 4*c.Join+c.SendJoin) // four JOINs or more
+	f.scratch = f.scratch[:0]
+	for _, id := range s.proc {
+		if id == c.NodeID || !s.failedToRecv && !s.failed.has(id) && !lost.has(id) && !f.gone(now, id, s.state, timeout) {
+			f.scratch = append(f.scratch, id)
+		}
+	}
+	if f.scratch.hasAll(f.remaining) {
+		return false
+	}
+	f.remaining = append(f.remaining[:0], f.scratch...)
+	return true
 }
 
 // heardOn takes a frame that only members of an installed ring send.
 func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
-	if m.isFellow(from) && m.missed(ring) {
+	if m.members.isFellow(m.id, from) && m.forecast.missed(ring, m.recovery.oldRing) {
 		m.forecast.heardOn(ring, from)
 		m.withdrawn(from)
 	}
 }
 
-// heardCommit takes note of the last rings of the members that have filled their entry of m.commit. Who was alone on its ring has
-// most likely just been started.
-func (m *Machine) heardCommit() {
-	filled := m.commit.Members[:m.commit.MembIndex]
-	for i, e := range filled {
-		id := m.commit.Addrs[i]
-		same := func(o wire.CommitMember) bool { return o.Ring == e.Ring }
-		if m.isFellow(id) && m.missed(e.Ring) && (e.Ring.Rep != id || slices.ContainsFunc(filled[i+1:], same)) {
-			m.forecast.strayed.add(id)
-		}
-	}
-}
-
 // tellRemaining hands up who may be in the next ring, if somebody is not any more whom the last word counted.
 func (m *Machine) tellRemaining() {
-	if m.state == Operational || len(m.memb) == 0 || !m.cfg.uses(ruleForecast) {
+	if m.members.state == Operational || len(m.members.memb) == 0 || !m.cfg.uses(ruleForecast) {
 		return
 	}
-	f, lost := &m.forecast, nodeSet(m.detector.Suspicion.Lost())
-	timeout := max(m.cfg.Token/4, 4*m.cfg.Join+m.cfg.SendJoin) // four JOINs or more
-	now := m.scratch[:0]
-	for _, id := range m.proc {
-		if id == m.id || !m.failedToRecv && !m.failed.has(id) && !lost.has(id) && !f.gone(m.now, id, m.state, timeout) {
-			now = append(now, id)
-		}
+	if m.forecast.revise(&m.cfg, m.now, &m.members, m.detector.Suspicion.Lost()) {
+		m.emit(Output{Kind: Remaining, Nodes: m.forecast.remaining})
 	}
-	m.scratch = now
-	if now.hasAll(f.remaining) {
-		return
-	}
-	f.remaining = append(f.remaining[:0], now...)
-	m.emit(Output{Kind: Remaining, Nodes: f.remaining})
 }

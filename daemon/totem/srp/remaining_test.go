@@ -15,8 +15,8 @@ func TestRemaining(t *testing.T) {
 	mcast := func(from totem.NodeID, ring uint64, encapsulated bool) func(m *Machine) []byte {
 		return func(m *Machine) []byte {
 			f := wire.Mcast{
-				Header: wire.Header{NodeID: from, Encapsulated: encapsulated}, SystemFrom: from, Seq: m.startSeq.Next(),
-				Ring: totem.RingID{Rep: 2, Seq: m.ring.Seq + ring}, Payload: make([]byte, 8),
+				Header: wire.Header{NodeID: from, Encapsulated: encapsulated}, SystemFrom: from, Seq: m.order.startSeq.Next(),
+				Ring: totem.RingID{Rep: 2, Seq: m.members.ring.Seq + ring}, Payload: make([]byte, 8),
 			}
 			return f.Append(nil)
 		}
@@ -24,7 +24,7 @@ func TestRemaining(t *testing.T) {
 	joinFrom := func(from totem.NodeID, ring uint64, failed ...totem.NodeID) func(m *Machine) []byte {
 		return func(m *Machine) []byte {
 			f := wire.Join{
-				Header: wire.Header{NodeID: from}, SystemFrom: from, RingSeq: m.ring.Seq + ring, Proc: []totem.NodeID{1, 2, 3, 4}, Failed: failed,
+				Header: wire.Header{NodeID: from}, SystemFrom: from, RingSeq: m.members.ring.Seq + ring, Proc: []totem.NodeID{1, 2, 3, 4}, Failed: failed,
 			}
 			return f.Append(nil)
 		}
@@ -43,7 +43,7 @@ func TestRemaining(t *testing.T) {
 		{"the same again", []func(*Machine) []byte{mcast(3, 4, false), mcast(3, 4, false)}, []string{"[1 2 4]"}, false},
 		{"who comes from that ring", []func(*Machine) []byte{mcast(3, 4, false), joinFrom(2, 4), joinFrom(4, 0)}, []string{"[1 2 4]", "[1 4]"}, false},
 		{"who comes from a ring with that number, which this node has tried as well", []func(*Machine) []byte{mcast(3, 4, false), func(m *Machine) []byte {
-			m.forecast.tried = append(m.forecast.tried, totem.RingID{Rep: 1, Seq: m.ring.Seq + 4})
+			m.forecast.tried = append(m.forecast.tried, totem.RingID{Rep: 1, Seq: m.members.ring.Seq + 4})
 			return joinFrom(2, 4)(m)
 		}}, []string{"[1 2 4]"}, false},
 		{
@@ -127,7 +127,7 @@ func TestRemainingOfACommitToken(t *testing.T) {
 					}
 				}
 			}
-			old := m.ring
+			old := m.members.ring
 			for id := range totem.NodeID(3) {
 				j := wire.Join{Header: wire.Header{NodeID: id + 1}, SystemFrom: id + 1, RingSeq: old.Seq, Proc: []totem.NodeID{1, 2, 3, 4}}
 				step(j.Append(nil))
@@ -163,7 +163,7 @@ func TestRemainingOfACommitToken(t *testing.T) {
 func TestMemberHearsOfAnotherOneAfterItAgreed(t *testing.T) {
 	w := ring(t, 3, nil)
 	m := w.node(1).m
-	old := m.ring.Seq
+	old := m.members.ring.Seq
 	join := func(from totem.NodeID, all ...totem.NodeID) {
 		j := wire.Join{Header: wire.Header{NodeID: from}, SystemFrom: from, RingSeq: old, Proc: all}
 		m.Step(w.now, [][]byte{j.Append(nil)})
@@ -172,12 +172,12 @@ func TestMemberHearsOfAnotherOneAfterItAgreed(t *testing.T) {
 	for _, id := range []totem.NodeID{1, 2, 3, 3} {
 		join(id, 1, 2, 3)
 	}
-	if m.state != Commit {
-		t.Fatalf("state %v after all have agreed", m.state)
+	if m.members.state != Commit {
+		t.Fatalf("state %v after all have agreed", m.members.state)
 	}
 	join(3, 1, 2, 3, 9)
-	if m.state != Gather || !m.proc.has(9) {
-		t.Errorf("state %v, considered %v", m.state, m.proc)
+	if m.members.state != Gather || !m.members.proc.has(9) {
+		t.Errorf("state %v, considered %v", m.members.state, m.members.proc)
 	}
 }
 
@@ -185,9 +185,9 @@ func TestMemberHearsOfAnotherOneAfterItAgreed(t *testing.T) {
 func TestHearsay(t *testing.T) {
 	w := ring(t, 3, nil)
 	m := w.node(2).m
-	j := wire.Join{Header: wire.Header{NodeID: 9}, SystemFrom: 9, RingSeq: m.ring.Seq, Proc: []totem.NodeID{1, 2, 3, 9}, Failed: []totem.NodeID{3}}
+	j := wire.Join{Header: wire.Header{NodeID: 9}, SystemFrom: 9, RingSeq: m.members.ring.Seq, Proc: []totem.NodeID{1, 2, 3, 9}, Failed: []totem.NodeID{3}}
 	m.Step(w.now, [][]byte{j.Append(nil)})
-	if m.state != Gather || !m.proc.has(9) || m.failed.has(3) {
-		t.Errorf("state %v, considered %v, failed %v", m.state, m.proc, m.failed)
+	if m.members.state != Gather || !m.members.proc.has(9) || m.members.failed.has(3) {
+		t.Errorf("state %v, considered %v, failed %v", m.members.state, m.members.proc, m.members.failed)
 	}
 }

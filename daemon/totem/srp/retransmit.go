@@ -1,118 +1,60 @@
 package srp
 
 import (
-	"slices"
-
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// largeBuffer is the size from which a buffer is not left to a small frame.
-const largeBuffer = 16384
-
-// nextFrame returns the next frame of the source, in a buffer with room for the header in front; nil if there is none.
-func (m *Machine) nextFrame() ([]byte, totem.Guarantee) {
-	if m.src.Pending(m.waitingTransAck) <= 0 {
-		return nil, 0
-	}
-	b := m.pool.get(wire.McastHeaderLen + m.cfg.NetMTU)
-	n, g, ok := m.src.Next(b[wire.McastHeaderLen:], m.waitingTransAck)
-	if !ok || n < 0 || n > m.cfg.NetMTU {
-		m.pool.put(b)
-		return nil, 0
-	}
-	frame := b[:wire.McastHeaderLen+n]
-	if cap(b) >= largeBuffer && cap(b) > 4*len(frame) {
-		frame = m.pool.get(len(frame))
-		copy(frame[wire.McastHeaderLen:], b[wire.McastHeaderLen:])
-		m.pool.put(b)
-	}
-	return frame, g
-}
-
 // serveRequests multicasts again what the token asks for and this node has, up to allowed messages, and removes it from the
 // list. What nobody can serve stays, except what cannot be missing: there is room for few requests.
-func (m *Machine) serveRequests(t *wire.Token, q *sortQueue, allowed uint32) uint32 {
+func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 	if len(t.RTR) > 0 {
 		m.retransmitLog.write(m.log, m.now, t.RTR)
 	}
 	for _, r := range t.RTR { // first, because a loss may shrink this burst
-		if r.Ring == m.ring {
-			m.congestion().Missed(r.Seq)
+		if r.Ring == m.members.ring {
+			m.cfg.congestion().Missed(r.Seq)
 		}
 	}
 	served := uint32(0)
-	kept, wanted := t.RTR[:0], m.slices.wanted[:0]
-	for i, r := range t.RTR {
-		if r.Ring != m.ring || !q.inRange(r.Seq) || t.Seq.Sub(r.Seq) >= queueSize {
-			continue
+	m.slices.filterRequests(t, func(r wire.RTR, wanted wire.SliceSet) (keep bool) {
+		if !m.order.canBeMissing(m.members.state, t, r) {
+			return false
 		}
 		var it *item
-		if served < allowed && !m.congestion().Full() && !m.cfg.buggify("request not served") {
-			it = q.get(r.Seq)
+		if served < allowed && !m.cfg.congestion().Full() && !m.cfg.buggify("request not served") {
+			it = m.order.message(m.members.state, r.Seq)
 		}
 		if it == nil {
-			kept, wanted = append(kept, r), append(wanted, m.slices.wanted[i])
-			continue
+			return true
 		}
-		size := m.retransmit(r.Seq, it, m.slices.wanted[i])
-		kind := Relayed
-		if (it.resent || it.source == m.id) && size == len(it.frame) {
-			kind = Repeated
-		}
-		m.congestion().Sending(r.Seq, size, kind)
-		it.resent = true
+		size := m.retransmit(r.Seq, it, wanted)
+		m.cfg.congestion().Sending(r.Seq, size, it.retransmitted(m.id, size))
 		m.stats.McastRetx++
 		m.stats.McastRx++
 		served++
-	}
-	t.RTR, m.slices.wanted = kept, wanted
+		return false
+	})
 	return served
-}
-
-// request adds to the token what this node misses. A message is requested when it was missing at some visits: it may have
-// been overtaken by the token.
-func (m *Machine) request(t *wire.Token, q *sortQueue) {
-	room := wire.MaxRTR
-	if m.cfg.buggify("retransmit list full") {
-		room = min(len(t.RTR)+1, room)
-	}
-	visits := uint32(m.cfg.MissCountConst)
-	if m.tokenGoesFirst() {
-		visits = max(visits, missing)
-	}
-	for n, s := t.Seq.Sub(m.aru), m.aru.Next(); n > 0 && len(t.RTR) < room && q.inRange(s); n, s = n-1, s.Next() {
-		if q.get(s) != nil || q.miss(s) < visits {
-			continue
-		}
-		wanted := m.slices.missing(frameID{m.ring, s})
-		if i := slices.IndexFunc(t.RTR, func(r wire.RTR) bool { return r.Seq == s }); i < 0 {
-			m.slices.wanted = append(m.slices.wanted, wanted)
-			t.RTR = append(t.RTR, wire.RTR{Ring: m.ring, Seq: s})
-			m.stats.RetransRequest++
-		} else if m.slices.wanted[i] != wire.WholeFrame {
-			m.slices.wanted[i] |= wanted
-		}
-	}
 }
 
 // sendToken sends the token that this node holds on, or, if forward is not set, keeps it; in both cases until a newer one
 // comes it may be sent again.
 func (m *Machine) sendToken(frame []byte, forward bool) {
-	m.saved = append(m.saved[:0], frame...)
+	m.order.saveToken(frame)
 	if forward {
 		m.unicast(frame)
 	}
 }
 
 func (m *Machine) unicast(frame []byte) {
-	m.emit(Output{Kind: Unicast, To: m.target, Loop: m.target == m.id, Frame: frame})
+	m.emit(Output{Kind: Unicast, To: m.members.target, Loop: m.members.target == m.id, Frame: frame})
 }
 
 // resendToken sends the last token again, byte by byte.
 func (m *Machine) resendToken() {
-	if len(m.saved) > 0 {
-		m.unicast(m.controlFrame(m.saved))
+	if len(m.order.saved) > 0 {
+		m.unicast(m.control.add(m.order.saved))
 	}
 }
 
@@ -123,7 +65,7 @@ func (m *Machine) tokenMissing() {
 	for i := range m.outputs[before:] {
 		m.outputs[before+i].Again = true
 	}
-	if m.cfg.Adapt && m.state == Operational && m.hasMessages() && !m.timers.running(timerCancel) {
+	if m.cfg.Adapt && m.members.state == Operational && m.hasMessages() && !m.timers.running(timerCancel) {
 		m.postponeCancel()
 	}
 }
@@ -138,9 +80,19 @@ func (m *Machine) hasMessages() bool {
 
 // retransmitExpired protects against the loss of a token: until a newer one comes, the last one is sent again.
 func (m *Machine) retransmitExpired() {
-	if m.state == Gather {
+	if m.members.state == Gather {
 		return
 	}
 	m.resendToken()
 	m.startRetransmit()
+}
+
+// retransmitted notes that node self has retransmitted size bytes of a message, and classifies that.
+func (it *item) retransmitted(self totem.NodeID, size int) Transmission {
+	kind := Relayed
+	if (it.resent || it.source == self) && size == len(it.frame) {
+		kind = Repeated
+	}
+	it.resent = true
+	return kind
 }

@@ -29,19 +29,21 @@ func (s *safety) left(t *wire.Token) { s.whole, s.sent = t.ARUAddr == 0, t.Seq }
 
 // Safe is the number of the last message that all members have, as far as this node knows. Delivered is that of the last one that was
 // handed up. Both count anew with each ring.
-func (m *Machine) Safe() seq.Num { return m.safe.all }
+func (m *Machine) Safe() seq.Num { return m.order.safe.all }
 
 // Delivered is described at Safe.
-func (m *Machine) Delivered() seq.Num { return m.delivered }
+func (m *Machine) Delivered() seq.Num { return m.order.delivered }
 
 func (it *item) safe() bool { return wire.IsSafe(it.frame, it.foreign) }
 
 // Withholding reports whether a safe message waits for confirmation that all members have it.
-func (m *Machine) Withholding() bool { return m.state == Operational && m.delivered != m.aru }
+func (m *Machine) Withholding() bool {
+	return m.members.state == Operational && m.order.delivered != m.order.aru
+}
 
 // DeliverSafe is the input that delivers what Glance has confirmed.
 func (m *Machine) DeliverSafe(now clock.Instant) {
-	if m.begin(now) && m.state == Operational {
+	if m.begin(now) && m.members.state == Operational {
 		m.deliver()
 		m.end()
 	}
@@ -50,7 +52,7 @@ func (m *Machine) DeliverSafe(now clock.Instant) {
 // Glance lets Safe know what a token says that will be handed to Step later.
 func (m *Machine) Glance(token []byte) {
 	t := &m.in.token
-	if m.state == Operational && t.Parse(token) == nil && t.Ring == m.ring && !t.TokenSeq.LTE(m.tokenSeq) {
-		m.safe.came(t.ARU, m.lastARU)
+	if m.members.state == Operational && t.Parse(token) == nil && t.Ring == m.members.ring {
+		m.order.glance(t)
 	}
 }

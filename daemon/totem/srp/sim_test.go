@@ -331,8 +331,8 @@ func (n *node) checkSafe() {
 	}
 	for _, id := range n.m.Members() {
 		o := n.w.node(id)
-		if o.up && o.m.State() == Operational && o.m.Ring() == n.m.Ring() && o.m.aru.LT(n.m.Safe()) {
-			n.w.t.Errorf("%s: %d says that all have %v, and %d has %v", n.w.stamp(), n.id, n.m.Safe(), id, o.m.aru)
+		if o.up && o.m.State() == Operational && o.m.Ring() == n.m.Ring() && o.m.order.aru.LT(n.m.Safe()) {
+			n.w.t.Errorf("%s: %d says that all have %v, and %d has %v", n.w.stamp(), n.id, n.m.Safe(), id, o.m.order.aru)
 		}
 	}
 }
@@ -487,7 +487,7 @@ func (w *world) states() string {
 	for _, n := range w.nodes {
 		if n.up {
 			fmt.Fprintf(&b, "[%d %v %v members %v proc %v failed %v consensus %v]", n.id, n.m.State(), n.m.Ring(), n.m.Members(),
-				n.m.proc, n.m.failed, n.m.consensus)
+				n.m.members.proc, n.m.members.failed, n.m.members.consensus)
 		}
 	}
 	return b.String()

@@ -50,6 +50,34 @@ func (s *sliceState) missing(id frameID) wire.SliceSet {
 	return wire.AllSlices
 }
 
+// request makes the token ask for the slices of message n that this node lacks, besides those that others want.
+func (s *sliceState) request(t *wire.Token, n seq.Num) {
+	wanted := s.missing(frameID{t.Ring, n})
+	if i := slices.IndexFunc(t.RTR, func(r wire.RTR) bool { return r.Seq == n }); i < 0 {
+		s.wanted = append(s.wanted, wanted)
+		t.RTR = append(t.RTR, wire.RTR{Ring: t.Ring, Seq: n})
+	} else if s.wanted[i] != wire.WholeFrame {
+		s.wanted[i] |= wanted
+	}
+}
+
+// filterRequests calls keep for each request of the token in order, and removes those for which it returns false.
+func (s *sliceState) filterRequests(t *wire.Token, keep func(wire.RTR, wire.SliceSet) bool) {
+	kept, wanted := t.RTR[:0], s.wanted[:0]
+	for i, r := range t.RTR {
+		if keep(r, s.wanted[i]) {
+			kept, wanted = append(kept, r), append(wanted, s.wanted[i])
+		}
+	}
+	t.RTR, s.wanted = kept, wanted
+}
+
+// begins takes the frame of a received slice, and reports whether that is the first slice of a retransmission.
+func (s *sliceState) begins(id frameID) (first bool) {
+	first, s.last = id != s.last, id
+	return first
+}
+
 // add returns the frame that a slice completes, or nil. If the table is full, it keeps the frames that are delivered first.
 func (s *sliceState) add(in *wire.Slice) []byte {
 	id := frameID{in.Ring, in.Seq}
@@ -88,25 +116,25 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 		m.emit(Output{Kind: Multicast, Frame: it.frame, Again: it.resent})
 		return total
 	}
-	m.classifyLoss(it, wanted)
+	it.classifyLoss(wanted, m.cfg.Congestion)
 	for rest := wanted; rest != 0; rest &= rest - 1 {
 		i := bits.TrailingZeros64(uint64(rest))
-		out := wire.Slice{Ring: m.ring, Seq: s, Total: total, Index: i, Sent: wanted}
+		out := wire.Slice{Ring: m.members.ring, Seq: s, Total: total, Index: i, Sent: wanted}
 		out.Data = it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]
-		from := m.beginExtension()
+		from := m.control.beginExtension(m.id)
 		m.control = out.Append(m.control)
-		m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from), Again: it.resent && size == 0})
+		m.emit(Output{Kind: Multicast, Frame: m.control.since(from), Again: it.resent && size == 0})
 		size += len(out.Data)
 	}
 	return size
 }
 
 // classifyLoss reports loss that pacing cannot prevent. A full queue drops the end of a frame, or most of it.
-func (m *Machine) classifyLoss(it *item, lost wire.SliceSet) {
+func (it *item) classifyLoss(lost wire.SliceSet, congestion Congestion) {
 	total := len(it.frame)
 	scattered := it.sliced && lost&wire.SlicesOf(total/3) != 0 && bits.OnesCount64(uint64(lost))*wire.SliceSize <= total/3
 	it.sliced = lost == wire.SlicesOf(total)
-	if c, ok := m.cfg.Congestion.(interface{ RandomLoss() }); ok && scattered {
+	if c, ok := congestion.(interface{ RandomLoss() }); ok && scattered {
 		c.RandomLoss()
 	}
 }
@@ -117,22 +145,19 @@ func (m *Machine) receiveSlice(trailer []byte, foreign bool) bool {
 	if !m.cfg.uses(ruleSlices) || !in.Parse(trailer, foreign) {
 		return false
 	}
-	q, id := m.regular, frameID{in.Ring, in.Seq}
-	if m.state == Recovery {
-		q = m.recovery
-	}
+	id := frameID{in.Ring, in.Seq}
+	first := m.slices.begins(id)
 	switch {
-	case in.Ring != m.ring:
-	case q.inRange(in.Seq) && q.get(in.Seq) == nil:
+	case in.Ring != m.members.ring:
+	case m.order.lacks(m.members.state, in.Seq):
 		if frame := m.slices.add(&in); frame != nil {
 			m.receiveMcast(frame, false)
 		}
-	case id != m.slices.last:
+	case first:
 		m.duplicate(id)
-		if it := q.get(in.Seq); it != nil {
-			m.classifyLoss(it, in.Sent)
+		if it := m.order.message(m.members.state, in.Seq); it != nil {
+			it.classifyLoss(in.Sent, m.cfg.Congestion)
 		}
 	}
-	m.slices.last = id
 	return true
 }

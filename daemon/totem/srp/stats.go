@@ -108,3 +108,13 @@ func (t *tokenStats) fill(s *Stats, now clock.Instant) {
 	}
 	s.AvgBacklogCalc = uint32(sum / uint64(t.n))
 }
+
+// age is the time since the last token, or 0 if there was none.
+func (t *tokenStats) age(now clock.Instant) time.Duration {
+	if t.n == 0 {
+		return 0
+	}
+	return now.Sub(t.rx[t.last])
+}
+
+func (t *tokenStats) reset() { *t = tokenStats{} }

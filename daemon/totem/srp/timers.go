@@ -60,39 +60,19 @@ func (m *Machine) startToken() {
 	m.start(timerToken, m.cfg.Token)
 	m.timers.stop(timerWarning)
 	if m.cfg.TokenWarning > 0 {
-		m.start(timerWarning, m.warningInterval())
+		m.start(timerWarning, m.cfg.warningInterval())
 	}
-	if m.state == Commit || m.state == Recovery {
+	if m.members.state == Commit || m.members.state == Recovery {
 		m.scheduleHeartbeat()
 	}
 }
 
-func (m *Machine) warningInterval() time.Duration {
-	return max(m.cfg.Token*time.Duration(m.cfg.TokenWarning)/100, time.Millisecond)
+func (c *Config) warningInterval() time.Duration {
+	return max(c.Token*time.Duration(c.TokenWarning)/100, time.Millisecond)
 }
 
-func (m *Machine) startRetransmit() { m.start(timerRetransmit, m.retransmitInterval()) }
-
-// retransmitInterval is the wait for the next token. A lost one stops the whole ring, so the configured time applies only
-// while that is idle.
-func (m *Machine) retransmitInterval() time.Duration {
-	if !m.cfg.Adapt || m.expectsHold() {
-		return m.cfg.TokenRetransmit
-	}
-	return min(m.cfg.TokenRetransmit, m.tokenOverdue())
-}
-
-// tokenOverdue is the time of some rotations.
-func (m *Machine) tokenOverdue() time.Duration {
-	const (
-		rotations  = 8
-		least      = 50 * time.Millisecond // processes stall for some milliseconds on every busy machine
-		unmeasured = 500 * time.Millisecond
-	)
-	if m.state != Operational || m.pace.took == 0 {
-		return unmeasured
-	}
-	return max(rotations*m.pace.took, least)
+func (m *Machine) startRetransmit() {
+	m.start(timerRetransmit, m.flow.retransmitInterval(&m.cfg, m.members.state, m.order.expectsHold()))
 }
 
 func (m *Machine) startPause() { m.start(timerPause, m.cfg.Token/5) }
@@ -126,34 +106,34 @@ func (m *Machine) expire(which timer) {
 	case timerToken:
 		m.tokenLost()
 	case timerHeartbeat:
-		m.log.Debugf("HeartBeat Timer expired Invoking token loss mechanism in state %d ", m.state)
+		m.log.Debugf("HeartBeat Timer expired Invoking token loss mechanism in state %d ", m.members.state)
 		m.tokenLost()
 	case timerWarning:
 		if m.cfg.TokenWarning > 0 {
-			m.log.Noticef("Token has not been received in %d ms ", m.tokenAge().Milliseconds())
-			m.start(timerWarning, m.warningInterval())
+			m.log.Noticef("Token has not been received in %d ms ", m.visits.age(m.now).Milliseconds())
+			m.start(timerWarning, m.cfg.warningInterval())
 		}
 	case timerRetransmit:
 		m.tokenMissing()
 	case timerHold:
-		if m.state == Operational || m.state == Recovery {
+		if m.members.state == Operational || m.members.state == Recovery {
 			m.resendToken()
 		}
 	case timerJoin:
-		if m.state == Gather {
+		if m.members.state == Gather {
 			m.sendJoinDelayed()
-			m.start(timerJoin, m.joinInterval())
+			m.start(timerJoin, m.members.joinInterval(&m.cfg))
 		}
 	case timerSendJoin:
-		if m.state == Gather {
+		if m.members.state == Gather {
 			m.sendJoin()
 		}
 	case timerConsensus:
-		if m.state == Gather {
+		if m.members.state == Gather {
 			m.consensusExpired()
 		}
 	case timerMerge:
-		if m.state == Operational && m.isRep() && len(m.detector.Clique().Shut) == 0 {
+		if m.members.state == Operational && m.members.isRep(m.id) && len(m.detector.Clique().Shut) == 0 {
 			m.sendMergeDetect()
 		}
 	case timerCall:
@@ -163,7 +143,7 @@ func (m *Machine) expire(which timer) {
 	case timerProbe:
 		m.probeRound()
 	case timerCancel:
-		m.repeatHoldCancel()
+		m.sendHoldCancel(m.order.repeatCancel())
 	case timerPause:
 		m.pause.tick(m.now, m.cfg.Token/2)
 		m.startPause()
@@ -172,7 +152,7 @@ func (m *Machine) expire(which timer) {
 
 // tokenLost is the end of the token timer in each state.
 func (m *Machine) tokenLost() {
-	switch m.state {
+	switch m.members.state {
 	case Operational:
 		m.log.Debugf("The token was lost in the OPERATIONAL state.")
 		m.log.Noticef("A processor failed, forming new configuration: token timed out (%dms), waiting %dms for consensus.",
@@ -202,6 +182,8 @@ type pauseDetector struct {
 	pausedAt  clock.Instant `handover:"pausedAt"` // when the timer was found late, by pausedFor
 	pausedFor time.Duration `handover:"pausedFor"`
 }
+
+func (p *pauseDetector) alive(now clock.Instant) { p.lastAlive = now }
 
 func (p *pauseDetector) tick(now clock.Instant, limit time.Duration) {
 	p.pausedAt = 0

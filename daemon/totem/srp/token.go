@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -17,10 +18,10 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return false
 	}
 	m.stats.OrfTokenRx++
-	if m.discardToken || m.state != Operational && m.state != Recovery || t.Ring != m.ring {
+	if m.order.discardToken || m.members.state != Operational && m.members.state != Recovery || t.Ring != m.members.ring {
 		return false
 	}
-	if t.TokenSeq.LTE(m.tokenSeq) {
+	if t.TokenSeq.LTE(m.order.tokenSeq) {
 		if !m.cfg.uses(ruleDuplicatesAreNotIdle) {
 			m.detectIdle(t.Seq)
 		}
@@ -29,80 +30,62 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	// A token that is behind this node, or ahead of it by more than a queue, was not made by this protocol. Neither was one
 	// whose aru somebody has lowered who is not here to raise it again.
-	if t.Seq.Sub(m.aru) >= queueSize || t.ARUAddr != 0 && !m.newMemb.has(t.ARUAddr) {
+	if t.Seq.Sub(m.order.aru) >= queueSize || t.ARUAddr != 0 && !m.members.newMemb.has(t.ARUAddr) {
 		m.dropped()
 		return false
 	}
 
 	m.detectIdle(t.Seq)
-	m.tokenHeld = m.seqUnchanged > m.cfg.SeqnoUnchangedConst || !m.isRep() && m.seqUnchanged == m.cfg.SeqnoUnchangedConst
-	forward := !(m.isRep() && m.tokenHeld)
-	q := m.recovery
-	if m.state == Operational {
-		q = m.regular
-		m.releaseDelivered(t.ARU)
-		m.safe.came(t.ARU, m.lastARU)
-	}
+	rep := m.members.isRep(m.id)
+	previousARU := m.order.accept(m.members.state, t, rep, m.cfg.SeqnoUnchangedConst)
+	forward := !(rep && m.order.tokenHeld)
 
 	m.src.Flush()
-	m.slices.visit(t, frame, m.aru)
-	previousARU := m.lastARU
-	m.lastARU = t.ARU
+	m.slices.visit(t, frame, m.order.aru)
 	backlog := m.backlog()
 	m.visits.record(m.now, backlog)
-	members := len(m.membersOnRing())
-	m.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.tokenTimeout())
-	rotation := m.sinceToken(m.now)
-	if m.cfg.Adapt && !m.wasIdle {
-		m.pace.age(rotation, t.FCC == 0)
-	}
-	m.wasIdle = m.tokenHeld
-	m.pace.visit(&m.cfg, t, rotation, members, backlog, &m.flow)
-	visit, window := m.pace.windows(&m.cfg)
-	allowed := m.flow.allowed(&m.cfg, t, visit, window, members, backlog)
-	if allowed > 1 && m.cfg.buggify("one message per visit") {
-		allowed = 1
-	}
+	members := len(m.members.membersOnRing())
+	m.cfg.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.cfg.tokenTimeout(m.heartbeat))
+	allowed, window := m.flow.beginVisit(&m.cfg, m.now, t, m.order.tokenHeld, members, backlog)
+	tokenFirst := m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	// A token that overtakes a retransmission makes the next node request the message again.
-	first := forward && len(t.RTR) == 0 && !m.congestion().Paced() && m.isBurst(allowed, backlog) && m.tokenGoesFirst()
+	first := forward && len(t.RTR) == 0 && !m.cfg.congestion().Paced() && m.cfg.isBurst(allowed, backlog) && tokenFirst
 	place := 0
 	if first {
 		place = m.placeForToken()
 	}
-	served := m.serveRequests(t, q, allowed)
+	served := m.serveRequests(t, allowed)
 	allowed -= served
-	m.request(t, q)
-	if m.cfg.CancelTokenHoldOnRetransmit && m.tokenHeld && (len(t.RTR) > 0 || served > 0) {
-		m.tokenHeld = false
+	m.stats.RetransRequest += m.order.request(&m.cfg, m.members.state, t, tokenFirst, &m.slices)
+	if m.cfg.CancelTokenHoldOnRetransmit && (len(t.RTR) > 0 || served > 0) && m.order.endHold() {
 		forward = true
 	}
-	if m.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
+	if m.order.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
 		allowed = 0
 	}
 	sent := m.sendNew(t, allowed)
-	m.flow.update(t, served+sent)
-	m.updateTokenARU(t, previousARU, m.id)
-	if m.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
+	m.flow.endVisit(t, served+sent)
+	m.order.updateTokenARU(t, previousARU, m.id)
+	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
 		m.failToReceive()
 		return true
 	}
-	if m.recoveryStuck(t) {
+	if m.members.state == Recovery && m.recovery.stuck(&m.cfg, t, m.order.seqUnchanged) {
 		m.tokenLost()
 		return true
 	}
 
-	m.tokenSeq, m.tokenAt = t.TokenSeq, m.now
-	t.TokenSeq = t.TokenSeq.Next()
-	if m.state == Recovery {
+	m.order.advanceToken(m.now, t)
+	if m.members.state == Recovery {
 		m.recoveryVisit(t)
 	}
 	m.passToken(t, forward)
-	m.safe.left(t)
+	m.order.passed(t)
 	if first {
 		m.putTokenFirst(place)
 	}
 	m.tellTokenFirst()
-	if m.state == Operational {
+	if m.members.state == Operational {
 		m.deliver()
 		m.noteProgress(t, sent)
 	}
@@ -110,7 +93,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	m.startRetransmit()
 	m.watchToken()
 	m.endCancel()
-	if m.isRep() && m.tokenHeld {
+	if rep && m.order.tokenHeld {
 		m.start(timerHold, m.detector.Suspicion.Hold(m.cfg.Hold))
 	}
 	m.emit(Output{Kind: TokenSent})
@@ -118,7 +101,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if forward && m.heartbeat > 0 {
 		m.start(timerHeartbeat, m.heartbeat)
 	}
-	if m.Withholding() && m.safe.whole { // all members have the message, and only the token can tell them so
+	if m.Withholding() && m.order.safe.whole { // all members have the message, and only the token can tell them so
 		m.cancelHold()
 	}
 	return true
@@ -126,29 +109,24 @@ func (m *Machine) receiveToken(frame []byte) bool {
 
 // detectIdle counts tokens that bring nothing new. They lead to a MERGE_DETECT and to holding the token.
 func (m *Machine) detectIdle(s seq.Num) {
-	if s == m.lastSeq {
-		if m.isRep() && !m.timers.running(timerMerge) {
-			m.start(timerMerge, m.detector.MergeInterval(m.memb))
-		}
-		m.seqUnchanged++
-	} else {
+	if !m.order.countIdle(s) {
 		m.timers.stop(timerMerge)
 		m.timers.stop(timerHold)
-		m.seqUnchanged = 0
+	} else if m.members.isRep(m.id) && !m.timers.running(timerMerge) {
+		m.start(timerMerge, m.detector.MergeInterval(m.members.memb))
 	}
-	m.lastSeq = s
 }
 
 // passToken builds the token for the next node.
 func (m *Machine) passToken(t *wire.Token, forward bool) {
 	t.NodeID = m.id
-	t.Target = m.target
+	t.Target = m.members.target
 	from := len(m.control)
 	m.control = t.Append(m.control)
 	if len(t.RTR) > 0 && m.cfg.usesSlices() {
 		m.control = wire.AppendSliceSets(m.control, m.slices.wanted)
 	}
-	m.sendToken(m.controlFrom(from), forward)
+	m.sendToken(m.control.since(from), forward)
 	if forward {
 		m.stats.OrfTokenTx++
 	}
@@ -159,7 +137,45 @@ func (m *Machine) passToken(t *wire.Token, forward bool) {
 func (m *Machine) failToReceive() {
 	m.log.Errorf("FAILED TO RECEIVE")
 	m.stats.FailedToRecv++
-	m.failedToRecv = true
-	m.failed.add(m.id)
+	m.members.failToReceive(m.id)
 	m.enterGather(ReasonFailedToReceive)
+}
+
+// backlog is the number of messages that wait for this node's token visit.
+func (m *Machine) backlog() uint32 {
+	if m.members.state == Recovery {
+		return uint32(m.recovery.retrans.count)
+	}
+	return uint32(max(m.src.Pending(m.waitingTransAck), 0))
+}
+
+// sendNew multicasts up to allowed new messages and returns how many. In RECOVERY these are messages of the old ring.
+func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
+	state := m.members.state
+	if state == Recovery {
+		m.startRetransmit()
+	}
+	sent := uint32(0)
+	for sent < allowed && m.order.inRange(state, t.Seq.Next()) && !m.cfg.congestion().Full() {
+		var frame []byte
+		var guarantee totem.Guarantee
+		if state == Recovery {
+			frame = m.recovery.nextRecovered(&m.order)
+		} else {
+			frame, guarantee = m.pool.nextFrame(m.src, m.cfg.NetMTU, m.waitingTransAck)
+		}
+		if frame == nil {
+			break
+		}
+		m.order.originate(state, t, m.id, frame, guarantee)
+		m.emit(Output{Kind: Multicast, Frame: frame})
+		m.cfg.congestion().Sending(t.Seq, len(frame), Original)
+		if state != Recovery {
+			m.stats.McastTx++
+		}
+		m.stats.McastRx++ // in C the message comes back and is counted
+		sent++
+	}
+	m.order.updateARU(state)
+	return sent
 }

@@ -27,44 +27,54 @@ const (
 )
 
 // isBurst says whether the token should not wait for what may be sent of the backlog, whose last frame may be small.
-func (m *Machine) isBurst(allowed, backlog uint32) bool {
-	return min(int(allowed), int(backlog)-1)*m.cfg.NetMTU >= burst
+func (c *Config) isBurst(allowed, backlog uint32) bool {
+	return min(int(allowed), int(backlog)-1)*c.NetMTU >= burst
 }
 
 // tokenGoesFirst says whether all members take a token before its messages.
-func (m *Machine) tokenGoesFirst() bool {
-	return m.state == Operational && len(m.memb) > 1 && len(m.first.able) == len(m.memb)-1
+func (f *flowState) tokenGoesFirst(state State, members nodeSet) bool {
+	return state == Operational && len(members) > 1 && len(f.first.able) == len(members)-1
 }
 
-// tellTokenFirst tells the others that this node does, at the first, eighth, 64th... visit of the token after the services have
-// synchronized.
-func (m *Machine) tellTokenFirst() {
-	if m.detector.Offer(m.offeredSilence()) {
-		m.first.visits = 0
-	}
-	if !m.cfg.Adapt || m.state != Operational || len(m.memb) < 2 || m.waitingTransAck {
-		return
-	}
-	m.first.visits++
-	n := m.first.visits
+// announced takes the announcement of another member.
+func (f *flowState) announced(from totem.NodeID) { f.first.able.add(from) }
+
+// announcementDue counts a visit of the token, and is true at the first, eighth, 64th...
+func (f *flowState) announcementDue() bool {
+	f.first.visits++
+	n := f.first.visits
 	for n%8 == 0 {
 		n /= 8
 	}
-	if n != 1 {
+	return n == 1
+}
+
+// announceAgain restarts that series.
+func (f *flowState) announceAgain() { f.first.visits = 0 }
+
+// tellTokenFirst tells the others that this node takes a token first, after the services have synchronized.
+func (m *Machine) tellTokenFirst() {
+	if m.detector.Offer(m.cfg.offeredSilence()) {
+		m.flow.announceAgain()
+	}
+	if !m.cfg.Adapt || m.members.state != Operational || len(m.members.memb) < 2 || m.waitingTransAck {
 		return
 	}
-	from := m.beginExtension()
-	m.control = m.detector.Terms().Append(wire.AppendTokenFirst(m.control, m.ring))
-	m.emit(Output{Kind: Multicast, Frame: m.controlFrom(from)})
+	if !m.flow.announcementDue() {
+		return
+	}
+	from := m.control.beginExtension(m.id)
+	m.control = m.detector.Terms().Append(wire.AppendTokenFirst(m.control, m.members.ring))
+	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
 }
 
 // hearTokenFirst takes note of what a member tells. It returns false if the frame, behind n bytes, says something else.
 func (m *Machine) hearTokenFirst(from totem.NodeID, frame []byte, n int, foreign bool) bool {
 	ring, ok := wire.ParseTokenFirst(frame, n, foreign)
-	if ok && m.cfg.Adapt && ring == m.ring && from != m.id && m.membersOnRing().has(from) {
-		m.first.able.add(from)
+	if ok && m.cfg.Adapt && ring == m.members.ring && from != m.id && m.members.membersOnRing().has(from) {
+		m.flow.announced(from)
 		if terms, present := wire.ParseTerms(frame[n:], foreign); m.detector.Announced(from, terms, present) {
-			m.first.visits = 0
+			m.flow.announceAgain()
 		}
 	}
 	return ok

@@ -282,7 +282,7 @@ func (tr *transcript) lose(to totem.NodeID, always bool, seqs ...uint32) {
 func TestTranscriptRetransmit(t *testing.T) {
 	tr := record(t, 3)
 	tr.form()
-	first := tr.w.node(1).m.high.Uint32()
+	first := tr.w.node(1).m.order.high.Uint32()
 	tr.note("node 3 does not hear three of ten messages of node 1")
 	tr.lose(3, false, first+2, first+5, first+8)
 	for range 10 {
@@ -296,7 +296,7 @@ func TestTranscriptRetransmit(t *testing.T) {
 func TestTranscriptRecovery(t *testing.T) {
 	tr := record(t, 3)
 	tr.form()
-	first := tr.w.node(1).m.high.Uint32()
+	first := tr.w.node(1).m.order.high.Uint32()
 	tr.note("node 1 sends four messages, of which node 3 misses the third and fourth, and crashes")
 	tr.lose(3, true, first+3, first+4)
 	tr.idle = true
@@ -316,7 +316,7 @@ func TestTranscriptRecovery(t *testing.T) {
 func TestTranscriptGap(t *testing.T) {
 	tr := record(t, 3)
 	tr.form()
-	first := tr.w.node(1).m.high.Uint32()
+	first := tr.w.node(1).m.order.high.Uint32()
 	tr.note("node 1 sends four messages, of which the others miss the second; node 2 sends one; node 1 crashes")
 	missing := first + 2
 	tr.w.drop = func(from, n *node, frame []byte) bool {
@@ -341,7 +341,7 @@ func TestTranscriptFailedToReceive(t *testing.T) {
 	config := tr.w.config
 	tr.w.config = func(c *Config) { config(c); c.FailRecvConst = 10 }
 	tr.form()
-	first := tr.w.node(1).m.high.Uint32()
+	first := tr.w.node(1).m.order.high.Uint32()
 	tr.note("node 2 never hears the second message of node 1; fail_recv_const is 10")
 	tr.lose(2, true, first+2)
 	for range 4 {

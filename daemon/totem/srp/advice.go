@@ -1,0 +1,78 @@
+package srp
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// This file has the changes to the membership's proposal that follow from observations of nodes, and not from their lists.
+
+// health is the failure detector's ranking of the nodes.
+type health interface {
+	// Healthier reports whether node a responds, and clearly better than b.
+	Healthier(a, b totem.NodeID) bool
+	// Culprit reports whether a quorum finds that a node responds poorly.
+	Culprit(id totem.NodeID) bool
+}
+
+// consider proposes a node for the next ring.
+func (s *membership) consider(id totem.NodeID) { s.proc.add(id) }
+
+// fail declares nodes failed.
+func (s *membership) fail(ids ...totem.NodeID) { s.failed.addAll(ids) }
+
+// failToReceive declares node self failed; see conclude.
+func (s *membership) failToReceive(self totem.NodeID) {
+	s.failedToRecv = true
+	s.fail(self)
+}
+
+// withdraw declares all nodes but self failed. It returns false if there is only one candidate already.
+func (s *membership) withdraw(self totem.NodeID) bool {
+	if len(s.candidates()) <= 1 {
+		return false
+	}
+	s.failed.setMinus(s.proc, nodeSet{self})
+	return true
+}
+
+// recall proposes nodes from quarantine, and reports whether any is new.
+func (s *membership) recall(ids []totem.NodeID) bool {
+	before := len(s.proc)
+	for _, id := range ids {
+		if !s.proc.has(id) {
+			s.proc.add(id)
+			s.recalled.add(id)
+		}
+	}
+	return len(s.proc) != before
+}
+
+// failAccuser declares the sender of a proposal failed, and returns true, if it accuses a node that responds better. One of
+// the two has to go. A node that returns from an outage accuses all those whose JOINs it has missed.
+func (s *membership) failAccuser(p *proposal, h health) bool {
+	healthier := func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) && h.Healthier(id, p.from) }
+	if !s.memb.has(p.from) || !slices.ContainsFunc(p.failed, healthier) {
+		return false
+	}
+	s.fail(p.from)
+	return true
+}
+
+// excuseHealthy is called when consensus expires. A healthy node does not agree while it waits in COMMIT for a token that a
+// culprit has lost. Then the culprit fails in its place.
+func (s *membership) excuseHealthy(h health) {
+	candidates := s.candidates()
+	for _, culprit := range candidates {
+		if !h.Culprit(culprit) {
+			continue
+		}
+		for _, id := range candidates {
+			if !s.consensus.has(id) && !h.Culprit(id) && h.Healthier(id, culprit) {
+				s.consensus.add(id)
+				s.failed.add(culprit)
+			}
+		}
+	}
+}
