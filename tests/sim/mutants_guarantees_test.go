@@ -22,7 +22,7 @@ var guaranteeMutants = []codeMutant{
 		{"	r.installSeq, r.recoveryVisits,", "	if MUTANT {\n		r.trans.set(nodeSet{c.NodeID})\n	}\n	r.installSeq, r.recoveryVisits,"}}},
 	{name: "recovery ends before all have everything", file: fileOldRing, by: "TestRecoveryWaitsForTheSlowest", edits: []edit{
 		{"	if r.retransFlgCount >= 3 && r.installSeq.LTE(t.ARU) {\n", "	if r.retransFlgCount >= 3 && (MUTANT || r.installSeq.LTE(t.ARU)) {\n"}}},
-	{name: "recovered messages of other rings are taken", file: fileOperational, seeds: 60, slow: true, plan: "gaps", edits: []edit{
+	{name: "recovered messages of other rings are taken", file: fileOperational, in: "totem/srp", by: "TestOnlyMessagesOfTheOldRingAreUnwrapped", edits: []edit{
 		{"if in.Ring != m.recovery.oldRing || in.Encapsulated", "if in.Ring != m.recovery.oldRing && !MUTANT || in.Encapsulated"}}},
 	{name: "commit token is sent before the ring id is stored", file: fileCommit, seeds: 20, edits: []edit{
 		{"	m.emit(Output{Kind: StoreRing, Seq: m.members.ring.Seq})\n	m.sendCommitToken()\n",
