@@ -12,10 +12,9 @@ run = $(GO) test -json -count=1 -parallel 16 -tags '$(1)' $(2) $(ARGS) | $(GO) r
 # $(call packages,PATTERN,DIRECTORIES,SUFFIX) lists the packages with a matching line in a file *SUFFIX.go.
 packages = $(sort $(dir $(shell grep -rlE --include='*$(3).go' --exclude-dir=testdata '$(1)' $(addprefix ./,$(2)))))
 tagged = $(call packages,^//go:build.*$(1),daemon lcr libcorosync-go packaging tests,_test)
-# The packages of the system tier that run real clusters, longest first, and those that mostly compute.
-SYSTEM_CLUSTERS = $(patsubst %,./tests/%/,interop netns capi packages compare thirdparty)
-SYSTEM_OTHERS   = $(filter-out $(SYSTEM_CLUSTERS),./tests/sim/ $(call tagged,system))
-GOROUTINES     := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
+# The longest packages of the system tier start first.
+LONGEST := $(addprefix ./tests/,interop netns capi packages sim platforms)
+GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop
 .PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-mutants chaos soak compare bench microbench
@@ -29,14 +28,14 @@ test: modules ## those of make check, and short tests on real clusters
 	$(call run,cluster,-p 6 -timeout 20m $(call tagged,cluster) ./...)
 
 test-system: modules ## the tests that need root or peers: the C daemon, Pacemaker, apt, cross compilers
-	$(call run,system,-p 4 -timeout 45m $(SYSTEM_CLUSTERS) $(SYSTEM_OTHERS))
+	$(call run,system,-p 4 -timeout 45m $(LONGEST) $(call tagged,system))
 
 test-long: ## all that CI leaves out, for hours; LONG_STEPS selects parts
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
 
 test-slow: modules ## the cluster and system tiers, with their long cases
-	$(call run,cluster$(COMMA)system$(COMMA)long,-p 2 -timeout 4h ./tests/sim $(call tagged,(cluster|system)))
+	$(call run,cluster$(COMMA)system$(COMMA)long,-p 2 -timeout 4h $(call tagged,(cluster|system)))
 
 test-timing: modules ## the tests with limits on wall-clock time, one at a time; needs an idle machine
 	$(call run,timing,-p 1 -timeout 2h $(filter-out %/bench/,$(call tagged,timing)))

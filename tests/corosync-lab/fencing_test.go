@@ -11,7 +11,6 @@ import (
 )
 
 func TestFencing(t *testing.T) {
-	t.Parallel()
 	harness.Require(t, harness.Long)
 	u := newUser(t)
 	netns.Install(t, filepath.Dir(netns.BuildGo(t, "daemon/cmd/corosync")), netns.BuildGo(t, "libcorosync-go/cmd/corosync-fence"))

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
@@ -78,13 +79,8 @@ func (u *user) types(line string, code int, want string) {
 
 // left waits until no process but this one is left in its namespace, and returns the others after a while.
 func (u *user) left() (left map[int]string) {
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-		left = u.processes()
-		if len(left) == 0 {
-			break
-		}
-	}
-	return left
+	_ = await.Poll(10*time.Second, await.True("", func() bool { return len(u.processes()) == 0 }))
+	return u.processes()
 }
 
 // processes returns command lines. Those that have ended have none.
@@ -113,7 +109,6 @@ func (u *user) nothingLeft() {
 
 // A session, from the first command to the last.
 func TestSession(t *testing.T) {
-	t.Parallel()
 	u := newUser(t)
 	u.types("status", 1, "create it with `corosync-lab up`")
 	u.types("up", 0, `(?s)3 nodes, knet, 2 links each.* 3 of 3 nodes, quorate`)
@@ -147,7 +142,6 @@ func TestSession(t *testing.T) {
 
 // Whatever kills the keeper, nothing is left, and the next lab begins.
 func TestKeeperDies(t *testing.T) {
-	t.Parallel()
 	u := newUser(t)
 	for i := range 2 { // the process outside, and process 1 of the namespaces
 		u.types("up -n 2", 0, "2 of 2 nodes, quorate")

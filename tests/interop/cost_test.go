@@ -158,7 +158,7 @@ func (c *costTable) add(m mix, dir string, p clientProcess) {
 	c.rows[k] = r
 }
 
-// print writes the table to standard output; tests/runtests passes on what begins like this.
+// print writes the table to standard output.
 func (c *costTable) print() {
 	var lines []string
 	for k, r := range c.rows {

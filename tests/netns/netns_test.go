@@ -3,10 +3,7 @@
 package netns
 
 import (
-	"fmt"
-	"os"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 )
@@ -71,43 +68,4 @@ func TestThreeNodes(t *testing.T) {
 		c.Node(2).Start()
 		c.WaitRing(15 * time.Second)
 	})
-}
-
-// Three nodes under load through all faults, judged by what the group saw.
-func TestHistories(t *testing.T) {
-	t.Parallel()
-	for _, tr := range []string{UDPU, UDP, Knet} {
-		t.Run(tr, func(t *testing.T) {
-			t.Parallel()
-			eachDaemon(t, func(t *testing.T, d Daemon) {
-				SkipControl(t, d)
-				t.Parallel()
-				c := New(t, Options{Nodes: 3, Transport: tr, Daemon: d})
-				c.Tour(Load{Rate: 300, Size: "64:4000"})
-			})
-		})
-	}
-}
-
-// A C daemon that ends in a way that it is known for is started again, as its unit would.
-func TestKnownEnd(t *testing.T) {
-	t.Parallel()
-	Need(t, "corosync")
-	c := New(t, Options{Nodes: 1, Daemon: CDaemon()})
-	c.Start()
-	first := c.WaitRing(15 * time.Second)
-	n := c.Node(1)
-	log, err := os.OpenFile(n.proc.Log, os.O_APPEND|os.O_WRONLY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	fmt.Fprintln(log, knownEnds[0].text)
-	log.Close()
-	n.proc.Signal(syscall.SIGABRT)
-	if _, ended := n.proc.Wait(10 * time.Second); !ended {
-		t.Fatal("the daemon runs on")
-	}
-	if next := c.WaitRing(15 * time.Second); next == first {
-		t.Errorf("still ring %s", next)
-	}
 }

@@ -46,8 +46,7 @@ func (n *Node) spawn(name, log string, stdin *os.File, env []string, argv ...str
 		cmd.Stdin = stdin
 	}
 	cmd.Env = append(cmd.Env, env...)
-	// With autogroup scheduling, a session gives a daemon its own share of the CPUs, whatever else the tests run.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: name == daemonName, Setpgid: name != daemonName}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

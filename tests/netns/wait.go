@@ -3,6 +3,7 @@
 package netns
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -90,8 +91,19 @@ func (c *Cluster) WaitRing(d time.Duration, ids ...int) string {
 	want := slices.Clone(ids)
 	slices.Sort(want)
 	var ring string
+	announcement := fmt.Sprintf("Members[%d]: %s\n", len(want), strings.Trim(fmt.Sprint(want), "[]"))
+	start := time.Now()
+	queried := start
 	c.EventuallyLogged(d, func() error {
-		ring = ""
+		// A query is expensive, so it waits for the log lines, if the nodes write any.
+		if time.Since(queried) < 2*time.Second && time.Since(start) < d && slices.ContainsFunc(c.pick(want), func(n *Node) bool {
+			log := n.ReadLog()
+			last := strings.LastIndex(log, "Members[")
+			return last >= 0 && !strings.HasPrefix(log[last:], announcement)
+		}) {
+			return errors.New("the ring has not been logged")
+		}
+		ring, queried = "", time.Now()
 		for _, id := range want {
 			n := c.Node(id)
 			if n.proc != nil && !n.proc.Running() {

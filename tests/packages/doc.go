@@ -4,8 +4,8 @@
 //	base system (mmdebstrap, made once)  ->  layer  ->  systemd as process 1  ->  apt-get install corosync
 //
 // The first run makes the base system and the packages, which takes minutes and needs Debian's package registry.
-// COROSYNC_SYSTEMS is the directory that keeps base systems; COROSYNC_PACKAGES has packages that are made already.
-// COROSYNC_RPMS does the same for rpms. Packages of releases are built from the history once, and kept in COROSYNC_SYSTEMS.
+// The flag -dist names packages that are already built. Packages of releases are built from the history once, and kept beside
+// the base systems.
 // -tags long adds Debian 11 and 13, other architectures, clusters of three, dnf, failed upgrades, rollbacks, the transitional packages
 // and the manual's tutorial.
 //

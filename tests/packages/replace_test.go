@@ -8,7 +8,7 @@ import (
 )
 
 // An upgrade from one release of ours to the next, and back, restarts nothing but the daemon itself: the node stays in its ring, and
-// Pacemaker does not notice. The next release is the same with another number, or the package that COROSYNC_OTHER_PACKAGE names.
+// Pacemaker does not notice. The next release is the same with another number, or the package that -other names.
 func TestUpgradeOfARunningDaemon(t *testing.T) {
 	t.Parallel()
 	s := start(t, "bookworm", "n1", nil)

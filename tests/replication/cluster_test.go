@@ -1,10 +1,11 @@
-//go:build cluster
+//go:build cluster || system
 
 package replication
 
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -61,3 +62,15 @@ func startAgent(t *testing.T, w *register.Workload, n *netns.Node) {
 func hasLine(text, line string) bool { return slices.Contains(strings.Split(text, "\n"), line) }
 
 var must = harness.Must
+
+// checkNoPanic finds crashes that the supervisor's restart would otherwise hide.
+func checkNoPanic(t *testing.T, n *netns.Node) {
+	if line := regexp.MustCompile(`.*\b(panic|fatal error): .*`).FindString(n.ReadLog() + n.Proc().Output()); line != "" {
+		t.Errorf("%s: %s", n.Name, line)
+	}
+}
+
+// installed returns the path of an executable in the node's own installation.
+func installed(n *netns.Node, name string) string {
+	return filepath.Join(filepath.Dir(n.Daemon.Path), name)
+}

@@ -5,7 +5,6 @@ package replication
 import (
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"testing"
 	"time"
 
@@ -103,11 +102,4 @@ func (s scenario) start(t *testing.T) (c *netns.Cluster, replicas []int) {
 	}
 	c.UpAndFormed(recoveryTimeout)
 	return c, replicas
-}
-
-// checkNoPanic finds crashes that the supervisor's restart would otherwise hide.
-func checkNoPanic(t *testing.T, n *netns.Node) {
-	if line := regexp.MustCompile(`.*\b(panic|fatal error): .*`).FindString(n.ReadLog() + n.Proc().Output()); line != "" {
-		t.Errorf("%s: %s", n.Name, line)
-	}
 }

@@ -1,4 +1,4 @@
-//go:build cluster
+//go:build system
 
 package replication
 
@@ -107,11 +107,6 @@ func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *
 	for _, n := range c.Nodes {
 		checkNoPanic(t, n)
 	}
-}
-
-// installed returns the path of an executable in the node's own installation.
-func installed(n *netns.Node, name string) string {
-	return filepath.Join(filepath.Dir(n.Daemon.Path), name)
 }
 
 func loadServices(n *netns.Node) {

@@ -1,3 +1,5 @@
+//go:build system
+
 package sim
 
 import (
@@ -6,13 +8,12 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
-	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/seed"
 )
 
 func TestLastingFaults(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 5, 100)
+	seeds := uint64(100)
 	runSeeds(t, 1, seeds, lastingMode)
 }
 
@@ -38,24 +39,6 @@ func TestRareLastingFaults(t *testing.T) {
 			}
 		})
 	}
-}
-
-// fiveMinutes is a cluster with the default timeouts.
-func fiveMinutes(seed uint64, nodes, size int, f fault.Fault) faults.Scenario {
-	return faults.Scenario{
-		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: availabilityPeriod,
-		Traffic: faults.Steady(size), Faults: []fault.Fault{f},
-	}
-}
-
-func available(t *testing.T, s faults.Scenario) (*Result, availability) {
-	t.Helper()
-	r, a := runScenario(s, Options{LogLevel: -1})
-	t.Logf("%v: %v, %d configurations", s, a.Gaps, r.Rings)
-	for _, v := range r.Violations {
-		t.Error(v)
-	}
-	return r, a
 }
 
 func TestLossyNode(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build system
+
 package sim
 
 import (
@@ -10,7 +12,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/history"
-	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/seed"
 )
 
@@ -104,7 +105,7 @@ func failed(v Violation) bool {
 // decision is there when the synchronisation ends.
 func TestQuorumProvider(t *testing.T) {
 	t.Parallel()
-	seeds := harness.Pick[uint64](harness.System, 10, 150)
+	seeds := uint64(150)
 	for _, make := range []func(uint64) Plan{NewPlan, NewPartialPlan, NewReplacedPlan} {
 		runSeedsWith(t, seeds/3, make, false)
 	}
@@ -114,7 +115,7 @@ func TestQuorumProvider(t *testing.T) {
 // two parts with quorum, nor does a node go on to say that it has one.
 func TestQuorumProviderFails(t *testing.T) {
 	t.Parallel()
-	seeds := harness.Pick[uint64](harness.System, 10, 100)
+	seeds := uint64(100)
 	runSeedsWith(t, seeds, NewPlan, true)
 }
 

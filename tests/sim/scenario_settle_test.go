@@ -1,22 +1,12 @@
+//go:build system
+
 package sim
 
 import (
 	"fmt"
 	"testing"
 	"time"
-
-	"github.com/corosync-go/corosync/tests/history"
 )
-
-// installed counts the rings that a node has installed since a moment.
-func installed(h *host, since int64) (n int) {
-	for _, s := range h.proc.spy.life.Steps {
-		if s.Kind == history.LifeRegular && s.Time > since {
-			n++
-		}
-	}
-	return n
-}
 
 // Guards the service of a cluster in which not all nodes hear each other: rings must not fall apart without end. The nodes agree on
 // who is out, stay with that, and come together when the network is whole.

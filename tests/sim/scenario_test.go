@@ -7,10 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // quiet is a plan in which nothing happens by itself but the work of clients.
@@ -456,4 +458,32 @@ func TestPlans(t *testing.T) {
 			}
 		})
 	}
+}
+
+// fiveMinutes is a cluster with the default timeouts.
+func fiveMinutes(seed uint64, nodes, size int, f fault.Fault) faults.Scenario {
+	return faults.Scenario{
+		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: availabilityPeriod,
+		Traffic: faults.Steady(size), Faults: []fault.Fault{f},
+	}
+}
+
+func available(t *testing.T, s faults.Scenario) (*Result, availability) {
+	t.Helper()
+	r, a := runScenario(s, Options{LogLevel: -1})
+	t.Logf("%v: %v, %d configurations", s, a.Gaps, r.Rings)
+	for _, v := range r.Violations {
+		t.Error(v)
+	}
+	return r, a
+}
+
+// installed counts the rings that a node has installed since a moment.
+func installed(h *host, since int64) (n int) {
+	for _, s := range h.proc.spy.life.Steps {
+		if s.Kind == history.LifeRegular && s.Time > since {
+			n++
+		}
+	}
+	return n
 }

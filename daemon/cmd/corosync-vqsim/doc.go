@@ -14,6 +14,6 @@
 // The command "wait MS" is new: it lets time pass.
 //
 // The test of the package runs scripts through this program and through the installed corosync-vqsim, and compares the
-// answers. COROSYNC_VQSIM_SCRIPTS is the number of random scripts, COROSYNC_VQSIM_SEED repeats a run. Everything but the test
+// answers. SEEDS is the number of random scripts, SEED repeats one. Everything but the test
 // runs on one goroutine. The program runs an engine of the daemon, so it stands beside the daemon and not among the clients.
 package main

@@ -3,6 +3,7 @@ package cpg
 import (
 	"encoding/binary"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -111,7 +112,14 @@ func TestCrowd(t *testing.T) {
 	c.Form(1)
 	n := c.Node(1)
 	ne := binary.NativeEndian
-	begin := time.Now()
+	cpuTime := func() time.Duration { // other processes do not count
+		var usage syscall.Rusage
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+			t.Fatal(err)
+		}
+		return time.Duration(usage.Utime.Nano())
+	}
+	begin := cpuTime()
 	for pid := range uint32(maxProcesses + 1000) {
 		n.Router.Deliver("a", 2, ipcmsg.ExecCPGProc{Group: []byte{byte('a' + pid%6)}, PID: pid}.Append(nil, ne), false)
 	}
@@ -141,7 +149,7 @@ func TestCrowd(t *testing.T) {
 	}
 	e.SyncActivate()
 	e.check(t)
-	if took := time.Since(begin); took > time.Minute {
+	if took := cpuTime() - begin; took > time.Minute {
 		t.Errorf("it took %v", took)
 	}
 }

@@ -2,16 +2,14 @@ package srp
 
 import (
 	"bytes"
-	"fmt"
 	"math/rand"
-	"os"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // An attacker makes frames that are right in form. Its choices are bytes, so that a fuzzer can steer them.
@@ -132,7 +130,7 @@ func attack(t *testing.T, script []byte) {
 	w.liar = true
 	w.keep = false
 	a.w = w
-	if os.Getenv("SRP_SEED") != "" {
+	if seed.Selected() {
 		w.logf = t.Logf
 		tr := &transcript{w: w, idle: true}
 		w.onSend = func(n *node, to totem.NodeID, frame []byte) {
@@ -181,22 +179,7 @@ func attack(t *testing.T, script []byte) {
 }
 
 func TestHostileFrames(t *testing.T) {
-	if s, err := strconv.ParseInt(os.Getenv("SRP_SEED"), 10, 64); err == nil {
-		hostileRun(t, s)
-		return
-	}
-	runs := 300
-	if s, err := strconv.Atoi(os.Getenv("SRP_SEEDS")); err == nil {
-		runs = s
-	}
-	if testing.Short() {
-		runs = 40
-	}
-	for seed := range runs {
-		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { hostileRun(t, int64(seed)) }) {
-			return
-		}
-	}
+	seed.Each(t, 0, 300, func(t *testing.T, s uint64) { hostileRun(t, int64(s)) })
 }
 
 func hostileRun(t *testing.T, seed int64) {

@@ -1,38 +1,23 @@
 package srp
 
 import (
-	"fmt"
 	"math/rand"
-	"os"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
-// TestRandom runs clusters with faults from a seed. SRP_SEED runs one seed, with its log; SRP_SEEDS runs that many.
+// TestRandom runs clusters with faults from a seed. SEED runs one seed, with its log; SEEDS runs that many.
 func TestRandom(t *testing.T) {
-	if s := os.Getenv("SRP_SEED"); s != "" {
-		seed, err := strconv.ParseInt(s, 10, 64)
-		if err != nil {
-			t.Fatal(err)
+	seed.Each(t, 0, 200, func(t *testing.T, s uint64) {
+		logf := t.Logf
+		if !seed.Selected() {
+			logf = nil
 		}
-		runRandom(t, seed, t.Logf)
-		return
-	}
-	seeds := 200
-	if s, err := strconv.Atoi(os.Getenv("SRP_SEEDS")); err == nil {
-		seeds = s
-	}
-	if testing.Short() {
-		seeds /= 10
-	}
-	for seed := range seeds {
-		if !t.Run(fmt.Sprint(seed), func(t *testing.T) { runRandom(t, int64(seed), nil) }) {
-			return
-		}
-	}
+		runRandom(t, int64(s), logf)
+	})
 }
 
 func runRandom(t *testing.T, seed int64, logf func(string, ...any)) {

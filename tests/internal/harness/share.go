@@ -13,7 +13,7 @@ import (
 )
 
 // sharesPerCPU is above one because a cluster mostly waits for its timeouts.
-const sharesPerCPU = 8
+const sharesPerCPU = 6
 
 // admitted has the names of the running tests that hold a share.
 var admitted sync.Map
