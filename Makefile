@@ -19,10 +19,13 @@ INSTALL     ?= install
 # Programs are found, not listed: a new tool is a new directory.
 DAEMON      := daemon/cmd/corosync
 PLUGIN_HOST := lcr/cmd/corosync-plugin
-TOOLS       := $(filter-out %/corosync-plugin,$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
+# These are symbolic links to corosync-tools.
+TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool)
+TOOLS       := $(filter-out %/corosync-plugin $(addprefix %/,$(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
 LAB         := daemon/cmd/corosync-lab
 PROGRAMS    := $(DAEMON) $(PLUGIN_HOST) $(SIMULATOR) $(LAB) $(TOOLS)
+LINKS       := $(if $(filter %/corosync-tools,$(PROGRAMS)),$(TOOL_NAMES))
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
@@ -54,7 +57,8 @@ check-arch:
 
 build-go: check-arch
 	@mkdir -p $(BUILDDIR)
-	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$(TAGS)" -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
+	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$$(echo urfave_cli_no_docs $(TAGS) | tr ' ' ,)" -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
+	@for n in $(LINKS); do ln -sf corosync-tools $(BUILDDIR)/$$n || exit 1; done
 
 include tests/tests.mk
 
@@ -75,9 +79,12 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 	$(INSTALL) -d $(DESTDIR)$(SBINDIR) $(DESTDIR)$(BINDIR) $(DESTDIR)$(MANDIR)/man5 $(DESTDIR)$(MANDIR)/man7 $(DESTDIR)$(MANDIR)/man8
 	$(INSTALL) -d $(DESTDIR)$(SYSCONFDIR)/corosync/uidgid.d $(DESTDIR)$(SYSTEMDDIR)
 	$(INSTALL) -d $(DESTDIR)$(LOCALSTATEDIR)/lib/corosync $(DESTDIR)$(LOCALSTATEDIR)/log/corosync
-	@for p in $(PROGRAMS); do n=$$(basename $$p); d=$(SBINDIR); \
+	@for p in $(PROGRAMS) $(LINKS); do n=$$(basename $$p); d=$(SBINDIR); \
 	  case " $(IN_BIN) " in *" $$n "*) d=$(BINDIR);; esac; \
-	  echo "$(INSTALL) $$n $(DESTDIR)$$d"; $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n || exit 1; \
+	  echo "$(INSTALL) $$n $(DESTDIR)$$d"; \
+	  case " $(LINKS) " in \
+	  *" $$n "*) ln -sfr $(DESTDIR)$(SBINDIR)/corosync-tools $(DESTDIR)$$d/$$n;; \
+	  *) $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n;; esac || exit 1; \
 	  $(INSTALL) -D -m 0644 packaging/completion/corosync $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
 	@if [ -f corosync.conf.example ]; then $(INSTALL) -m 0644 corosync.conf.example $(DESTDIR)$(SYSCONFDIR)/corosync/corosync.conf.example; fi
 	@for u in $(wildcard packaging/systemd/*.service); do \

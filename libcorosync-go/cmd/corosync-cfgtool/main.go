@@ -1,15 +1,6 @@
 // Command corosync-cfgtool: see package cfgtool.
 package main
 
-import (
-	"context"
+import "github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cfgtool"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cfgtool"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
-)
-
-func main() {
-	tool.Main("corosync-cfgtool", "display and configure a running corosync", func(ctx context.Context, env *tool.Env) int {
-		return cfgtool.Run(ctx, env, tool.Daemon())
-	})
-}
+func main() { cfgtool.Main() }

@@ -1,15 +1,6 @@
 // Command corosync-cpgtool: see package cpgtool.
 package main
 
-import (
-	"context"
+import "github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cpgtool"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cpgtool"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
-)
-
-func main() {
-	tool.Main("corosync-cpgtool", "display process groups and their members", func(ctx context.Context, env *tool.Env) int {
-		return cpgtool.Run(ctx, env, tool.Daemon())
-	})
-}
+func main() { cpgtool.Main() }

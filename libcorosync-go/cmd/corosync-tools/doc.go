@@ -1,0 +1,2 @@
+// Command corosync-tools is six tools in one executable, which selects one by its name; see corosync-tools(8).
+package main

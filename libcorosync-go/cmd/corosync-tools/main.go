@@ -1,0 +1,57 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/blackbox"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cfgtool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cmapctl"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/cpgtool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keygen"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/quorumtool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+)
+
+// tools has the names of TOOL_NAMES in the Makefile.
+var tools = map[string]func(){
+	"corosync-blackbox":   blackbox.Main,
+	"corosync-cfgtool":    cfgtool.Main,
+	"corosync-cmapctl":    cmapctl.Main,
+	"corosync-cpgtool":    cpgtool.Main,
+	"corosync-keygen":     keygen.Main,
+	"corosync-quorumtool": quorumtool.Main,
+}
+
+// help has the layout that packaging/completion/corosync reads.
+const help = `Usage: corosync-tools COMMAND [ARGUMENT]...
+Run one of six tools. A link or copy named corosync-COMMAND runs that tool.
+
+Available commands:
+  blackbox      dump and print the daemon's flight recorder
+  cfgtool       display and configure a running corosync
+  cmapctl       read and change the cmap database
+  cpgtool       display process groups and their members
+  keygen        generate the key for cluster traffic
+  quorumtool    set and display quorum settings
+
+Options:
+  --help        print this help
+
+See corosync-tools(8).
+`
+
+func main() {
+	comm, _ := os.ReadFile("/proc/self/comm") // without /proc, the other names decide
+	switch name, args := selectTool(os.Args, strings.TrimSpace(string(comm))); {
+	case name != "":
+		os.Args = args
+		tools[name]()
+	case len(args) == 2 && (args[1] == "--help" || args[1] == "-h"):
+		fmt.Print(help)
+	default:
+		fmt.Fprintf(os.Stderr, "corosync-tools: neither the name %q nor the first argument selects a tool\n\n%s", args[0], help)
+		os.Exit(tool.Failure)
+	}
+}
