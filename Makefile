@@ -18,13 +18,13 @@ INSTALL     ?= install
 
 # Programs are found, not listed: a new tool is a new directory.
 DAEMON      := daemon/cmd/corosync
-PLUGIN_HOST := lcr/cmd/corosync-plugin
+SERVICES    := lcr/cmd/corosync-plugin lcr/cmd/corosync-fence
 # These are symbolic links to corosync-tools.
 TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool)
-TOOLS       := $(filter-out %/corosync-plugin $(addprefix %/,$(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
+TOOLS       := $(filter-out $(addprefix %/,$(notdir $(SERVICES)) $(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
 LAB         := daemon/cmd/corosync-lab
-PROGRAMS    := $(DAEMON) $(PLUGIN_HOST) $(SIMULATOR) $(LAB) $(TOOLS)
+PROGRAMS    := $(DAEMON) $(SERVICES) $(SIMULATOR) $(LAB) $(TOOLS)
 LINKS       := $(if $(filter %/corosync-tools,$(PROGRAMS)),$(TOOL_NAMES))
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab

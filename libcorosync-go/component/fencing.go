@@ -8,8 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/fenceclient"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -119,7 +120,7 @@ func (s *Server) awaitFencing(ctx context.Context, ring uint64) {
 }
 
 // fenceRequester is a client of the fencing service that connects when it is needed.
-type fenceRequester struct{ client *fencing.Client }
+type fenceRequester struct{ client *fenceclient.Client }
 
 func (f *fenceRequester) disconnect() {
 	if f.client != nil {
@@ -137,7 +138,7 @@ func (f *fenceRequester) poll(ctx context.Context, ring uint64) (reason string, 
 		if err != nil {
 			return "", err
 		}
-		if f.client, err = fencing.NewClient(ctx, service); err != nil {
+		if f.client, err = fenceclient.NewClient(ctx, service); err != nil {
 			return "", err
 		}
 	}

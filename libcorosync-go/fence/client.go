@@ -8,8 +8,9 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/fenceclient"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -49,11 +50,11 @@ type Node struct {
 	Detail string `json:"detail"`
 }
 
-func export(n fencing.Node) Node { return Node{n.ID, n.Name, State(n.State), n.Detail} }
+func export(n fenceclient.Node) Node { return Node{n.ID, n.Name, State(n.State), n.Detail} }
 
 // Client is a connection to the fencing service of this node. Its methods may be called from any goroutine.
 // After component.ErrLost, dial again.
-type Client struct{ client *fencing.Client }
+type Client struct{ client *fenceclient.Client }
 
 // Dial connects to the service. It fails with component.ErrNotRunning unless fencing is configured, and with
 // component.ErrAccess for any user but root.
@@ -62,7 +63,7 @@ func Dial(ctx context.Context) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := fencing.NewClient(ctx, service)
+	client, err := fenceclient.NewClient(ctx, service)
 	if err != nil {
 		return nil, err
 	}
@@ -119,15 +120,15 @@ func (c *Client) await(ctx context.Context, op fencing.Op, id uint32) (Node, err
 	return export(n), err
 }
 
-func (c *Client) absent(ctx context.Context, id uint32) (fencing.Node, error) {
+func (c *Client) absent(ctx context.Context, id uint32) (fenceclient.Node, error) {
 	nodes, err := c.client.Status(ctx)
 	if err != nil {
-		return fencing.Node{}, err
+		return fenceclient.Node{}, err
 	}
-	i := slices.IndexFunc(nodes, func(n fencing.Node) bool { return n.ID == id })
+	i := slices.IndexFunc(nodes, func(n fenceclient.Node) bool { return n.ID == id })
 	switch {
 	case i < 0:
-		return fencing.Node{}, ErrUnknownNode
+		return fenceclient.Node{}, ErrUnknownNode
 	case nodes[i].State == fencing.Member:
 		return nodes[i], ErrMember
 	}

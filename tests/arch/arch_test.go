@@ -36,15 +36,16 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/conn"}},
 	{paths: []string{"libcorosync-go/internal/call"}}, // what the service packages share
 	{paths: []string{"libcorosync-go/internal/ais"}},  // and those of the SA Forum
-	{paths: []string{"libcorosync-go/internal/lease", "libcorosync-go/internal/fencing"}},
+	{paths: []string{"libcorosync-go/internal/lease", "libcorosync-go/component/hostio/fencing"}},
+	{paths: []string{"libcorosync-go/internal/fenceclient"}},
 	{paths: []string{"libcorosync-go/cpg", "libcorosync-go/cmap", "libcorosync-go/cfg", "libcorosync-go/quorum", "libcorosync-go/votequorum", "libcorosync-go/view",
 		"libcorosync-go/sam", "libcorosync-go/confdb", "libcorosync-go/evs", "libcorosync-go/pload",
 		"libcorosync-go/ckpt", "libcorosync-go/clm", "libcorosync-go/evt", "libcorosync-go/lck", "libcorosync-go/msg", "libcorosync-go/tmr", "libcorosync-go/amf"}, among: true},
 	{paths: []string{"libcorosync-go/replica"}, among: true},
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
-	{paths: []string{"libcorosync-go/fence", "libcorosync-go/internal/fencer"}},
-	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/cmd"}, among: true},
+	{paths: []string{"libcorosync-go/fence"}},
+	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
 	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/fips", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},

@@ -8,12 +8,19 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/printable"
 )
 
 // WhileStarting retries attempt as long as it fails with cserr.TryAgain, until ctx ends. It returns the last error.
 func WhileStarting(ctx context.Context, attempt func() error) error {
 	return call.WhileStarting(ctx, attempt)
 }
+
+// Pause waits for d. If ctx ends first, it returns the error of ctx.
+func Pause(ctx context.Context, d time.Duration) error { return call.Pause(ctx, d) }
+
+// Printable replaces the characters that a terminal would interpret.
+func Printable(text string) string { return printable.Text(text) }
 
 // ReportError tells the supervising daemon why this process exits or has lost clients. A nil error is not reported.
 func ReportError(err error) { notify.Error(err) }
@@ -30,6 +37,12 @@ func NewLog(service string) Log { return Log{notify.NewQueue(service)} }
 
 // Warning writes a message at that level.
 func (l Log) Warning(text string) { l.queue.Warning(text) }
+
+// Warningf formats a warning, and writes it to standard error too, which may block.
+func (l Log) Warningf(format string, args ...any) { l.queue.Warningf(format, args...) }
+
+// Status publishes the current problem of the service, or "" for none.
+func (l Log) Status(problem string) { l.queue.Status(problem) }
 
 // Notice writes a message at that level.
 func (l Log) Notice(text string) { l.queue.Noticef("%s", text) }

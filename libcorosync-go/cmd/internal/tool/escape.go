@@ -3,7 +3,8 @@ package tool
 import (
 	"fmt"
 	"strings"
-	"unicode"
+
+	"github.com/corosync-go/corosync/libcorosync-go/internal/printable"
 )
 
 // Escape returns b with backslashes doubled and other bytes than printable
@@ -15,14 +16,7 @@ func Escape(b []byte) string { return escape(b, true) }
 func EscapeJSON(b []byte) string { return escape(b, false) }
 
 // Printable replaces the characters that a terminal would interpret.
-func Printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return '?'
-		}
-		return r
-	}, text)
-}
+func Printable(text string) string { return printable.Text(text) }
 
 func escape(b []byte, signed bool) string {
 	var s strings.Builder

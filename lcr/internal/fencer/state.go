@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/component/snapshot"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencer/device"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -1,4 +1,4 @@
-package main
+package fencehost
 
 import (
 	"context"
@@ -8,11 +8,11 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencer/device"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -36,7 +36,7 @@ func check(c *cli.Context) error {
 	failures := 0
 	fail := func(text string) {
 		failures++
-		fmt.Println(tool.Printable(text))
+		fmt.Println(hostio.Printable(text))
 	}
 	nodes := fencing.Nodelist(ring)
 	for _, problem := range config.Mismatches(nodes) {
@@ -48,7 +48,7 @@ func check(c *cli.Context) error {
 			if err := d.Check(c.Context, config.Action, n, slices.Contains(ring.Members, n)); err != nil {
 				fail(fmt.Sprintf("%s: %v", fencing.Name(n), err))
 			} else {
-				fmt.Println(tool.Printable(fmt.Sprintf("%s: %v: ok", fencing.Name(n), d)))
+				fmt.Println(hostio.Printable(fmt.Sprintf("%s: %v: ok", fencing.Name(n), d)))
 			}
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencer/device"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

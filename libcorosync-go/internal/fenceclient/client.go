@@ -1,17 +1,14 @@
-package fencing
+package fenceclient
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"slices"
-	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
-
-// PollInterval is how often a client that waits reads the status.
-const PollInterval = 100 * time.Millisecond
 
 // Service is a connection to the fencing service; see component.Conn.
 type Service interface {
@@ -22,13 +19,13 @@ type Service interface {
 
 // Client combines what the daemon and the service know.
 type Client struct {
-	daemon  Daemon
+	daemon  fencing.Daemon
 	service Service
 }
 
 // NewClient connects to the daemon. It closes service on failure.
 func NewClient(ctx context.Context, service Service) (*Client, error) {
-	daemon, err := DialDaemon(ctx)
+	daemon, err := fencing.DialDaemon(ctx)
 	if err != nil {
 		_ = service.Close()
 		return nil, err
@@ -43,7 +40,7 @@ func (c *Client) Close() error { return errors.Join(c.service.Close(), c.daemon.
 type Node struct {
 	ipcmsg.Absence
 	Ring   uint64
-	State  State
+	State  fencing.State
 	Detail string
 }
 
@@ -57,17 +54,17 @@ func (c *Client) Status(ctx context.Context) ([]Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	var records []Record
+	var records []fencing.Record
 	if err := json.Unmarshal(answer, &records); err != nil {
 		return nil, err
 	}
 	var nodes []Node
 	for _, member := range absences.Members {
-		nodes = append(nodes, Node{Absence: ipcmsg.Absence{NamedNode: member}, Ring: absences.Ring, State: Member})
+		nodes = append(nodes, Node{Absence: ipcmsg.Absence{NamedNode: member}, Ring: absences.Ring, State: fencing.Member})
 	}
 	for _, a := range absences.Absent {
-		n := Node{Absence: a, Ring: absences.Ring, State: Unfenced}
-		if i := slices.IndexFunc(records, func(r Record) bool { return r.Key.Covers(a) }); i >= 0 {
+		n := Node{Absence: a, Ring: absences.Ring, State: fencing.Unfenced}
+		if i := slices.IndexFunc(records, func(r fencing.Record) bool { return r.Key.Covers(a) }); i >= 0 {
 			n.State, n.Detail = records[i].State, records[i].Detail
 		}
 		nodes = append(nodes, n)
@@ -76,8 +73,8 @@ func (c *Client) Status(ctx context.Context) ([]Node, error) {
 }
 
 // Send requests or confirms the fencing of an absent node.
-func (c *Client) Send(ctx context.Context, op Op, n Node) error {
-	_, err := c.service.Change(ctx, Encode(Change{Op: op, Key: Key{n.ID, n.Ring}, Seen: n.Seen, Clean: n.Clean}))
+func (c *Client) Send(ctx context.Context, op fencing.Op, n Node) error {
+	_, err := c.service.Change(ctx, fencing.Encode(fencing.Change{Op: op, Key: fencing.Key{Node: n.ID, Ring: n.Ring}, Seen: n.Seen, Clean: n.Clean}))
 	return err
 }
 
@@ -85,14 +82,14 @@ func (c *Client) Send(ctx context.Context, op Op, n Node) error {
 func (c *Client) RequestAll(ctx context.Context) ([]Node, error) {
 	for {
 		nodes, err := c.Status(ctx)
-		if err != nil || !slices.ContainsFunc(nodes, func(n Node) bool { return n.State == Unfenced }) {
+		if err != nil || !slices.ContainsFunc(nodes, func(n Node) bool { return n.State == fencing.Unfenced }) {
 			return nodes, err
 		}
 		for _, n := range nodes {
-			if n.State != Unfenced {
+			if n.State != fencing.Unfenced {
 				continue
 			}
-			if err := c.Send(ctx, OpRequest, n); err != nil {
+			if err := c.Send(ctx, fencing.OpRequest, n); err != nil {
 				return nil, err
 			}
 		}

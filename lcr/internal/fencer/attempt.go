@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencer/device"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -37,7 +37,7 @@ func (a attempt) run(ctx context.Context) {
 	case ctx.Err() == nil:
 		a.submit(fencing.Change{Op: fencing.OpFail, Key: a.key, Detail: fmt.Sprintf("on node %d: %v", self, err)})
 	default:
-		a.log.Noticef("stopped fencing %s", fencing.Name(a.target))
+		a.log.Notice(fmt.Sprintf("stopped fencing %s", fencing.Name(a.target)))
 	}
 }
 
@@ -99,7 +99,7 @@ func (a attempt) use(ctx context.Context, d device.Device, action string) error 
 			return err
 		}
 		a.log.Warningf("fencing %s: %v", fencing.Name(a.target), err)
-		if try == d.Retries || call.Pause(ctx, retryPause) != nil {
+		if try == d.Retries || hostio.Pause(ctx, retryPause) != nil {
 			return err
 		}
 	}
@@ -109,8 +109,8 @@ func (a attempt) delay(ctx context.Context, d time.Duration, why string) error {
 	if d <= 0 {
 		return nil
 	}
-	a.log.Noticef("waiting %v before fencing %s: %s", d.Round(100*time.Millisecond), fencing.Name(a.target), why)
-	return call.Pause(ctx, d)
+	a.log.Notice(fmt.Sprintf("waiting %v before fencing %s: %s", d.Round(100*time.Millisecond), fencing.Name(a.target), why))
+	return hostio.Pause(ctx, d)
 }
 
 // begin returns when an agent may start: the ring has formed, has quorum and lacks the target.
@@ -122,10 +122,10 @@ func (a attempt) begin(ctx context.Context, with string) error {
 			allowed = a.server.Current() && c.Quorum && !slices.Contains(c.Nodes, a.target.ID)
 		})
 		if allowed && ctx.Err() == nil {
-			a.log.Noticef("fencing %s with %s", fencing.Name(a.target), with)
+			a.log.Notice(fmt.Sprintf("fencing %s with %s", fencing.Name(a.target), with))
 			return nil
 		}
-		if err := call.Pause(ctx, fencing.PollInterval); err != nil {
+		if err := hostio.Pause(ctx, fencing.PollInterval); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,13 @@
 package fencing
 
-import "github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// PollInterval is how often a client that waits reads the status.
+const PollInterval = 100 * time.Millisecond
 
 // State is how far the fencing of a node has come.
 type State string

@@ -6,8 +6,8 @@ import (
 	"sync"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -15,7 +15,7 @@ import (
 type service struct {
 	server component.Server
 	daemon fencing.Daemon
-	log    *notify.Queue
+	log    hostio.Log
 	wake   chan struct{}
 
 	// The server's mutex guards these.
@@ -28,10 +28,10 @@ type service struct {
 func Run(ctx context.Context) error {
 	daemon, err := fencing.DialDaemon(ctx)
 	if err != nil {
-		notify.Error(err)
+		hostio.ReportError(err)
 		return err
 	}
-	s := &service{daemon: daemon, log: notify.NewQueue(ipcmsg.FenceService), wake: make(chan struct{}, 1)}
+	s := &service{daemon: daemon, log: hostio.NewLog(ipcmsg.FenceService), wake: make(chan struct{}, 1)}
 	defer s.log.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup

@@ -1,4 +1,4 @@
-package main
+package fencehost
 
 import (
 	"context"
@@ -10,10 +10,10 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -62,7 +62,7 @@ func withService(operands int, q query) cli.ActionFunc {
 		table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 		_, _ = fmt.Fprintln(table, "NODE\tNAME\tSTATE\tDETAIL") // Flush reports the error
 		for _, n := range nodes {
-			_, _ = fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", n.ID, tool.Printable(n.Name), n.State, tool.Printable(n.Detail))
+			_, _ = fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", n.ID, hostio.Printable(n.Name), n.State, hostio.Printable(n.Detail))
 		}
 		return table.Flush()
 	})

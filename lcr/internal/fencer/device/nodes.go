@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/corosync-go/corosync/libcorosync-go/internal/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -1,0 +1,2 @@
+// Package printable makes text from other nodes and processes safe to print.
+package printable
