@@ -21,7 +21,7 @@ func ParseClusterConf(path string, env Env, m *icmap.Map) (Origin, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Can't read file %s: %s", path, reason(err))
 	}
-	l := loader{env: env, m: m, file: path, origin: make(Origin)}
+	l := newLoader(path, env, m)
 	if l.clusterConf(text); l.errs.err() != nil {
 		return nil, l.errs.err()
 	}
@@ -80,6 +80,9 @@ func parseXML(file string, text []byte) (*element, Errors) {
 		errs.add(Pos{file, line}, format, args...)
 		return nil, errs
 	}
+	if len(text) > maxXMLSize {
+		return fail(1, "file too large; the limit is %d MiB", maxXMLSize>>20)
+	}
 	d := xml.NewDecoder(bytes.NewReader(text))
 	d.CharsetReader = func(charset string, _ io.Reader) (io.Reader, error) {
 		return nil, fmt.Errorf("unsupported encoding %q: must be UTF-8", charset)
@@ -127,7 +130,7 @@ type clusterConf struct {
 
 // open adds a section that stands for an element.
 func (s *section) open(name string, e *element) *section {
-	sub := &section{path: s.join(name), line: e.line, end: e.line, element: e.name}
+	sub := &section{path: clip(s.join(name), icmap.KeyMaxLen), line: e.line, end: e.line, element: e.name}
 	s.items = append(s.items, item{line: e.line, element: e.name, sub: sub})
 	return sub
 }

@@ -110,7 +110,7 @@ func (c *clusterConf) publishElement(prefix string, e *element, wanted func(*ele
 		if wanted(child) {
 			seen[child.name]++
 			name := icmap.NthName(child.name, seen[child.name])
-			c.publishElement(prefix+name+".", child, func(e *element) bool { return e.name != "fence" && e.name != "unfence" })
+			c.publishElement(clip(prefix+name, icmap.KeyMaxLen)+".", child, func(e *element) bool { return e.name != "fence" && e.name != "unfence" })
 		}
 	}
 }

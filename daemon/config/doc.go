@@ -7,7 +7,9 @@
 //
 // cluster.conf of Red Hat's cluster suite becomes such a tree too (clusterconf.go). reader.go has what chooses between them.
 //
-// It owns the grammar, the table of keys (schema.go), the formulas of derived values, the search for the local node, and the
+// Package braceconf has the grammar.
+//
+// This package owns the table of keys (schema.go), the formulas of derived values, the search for the local node, and the
 // reload. docs/timeouts.md has the formulas, and docs/configuration.md the steps of a reload. The effect of a value belongs
 // to others: totem, votequorum and logsys take it from Config or from the map.
 //

@@ -3,7 +3,6 @@ package config
 import (
 	"context"
 	"errors"
-	"io/fs"
 	"net"
 	"net/netip"
 	"os"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 	"github.com/corosync-go/corosync/libcorosync-go/lookup"
 )
 
@@ -92,16 +92,8 @@ func (OS) Names(addr netip.Addr) []string {
 	return names
 }
 
-// maxFile bounds configuration and key files in bytes.
-const maxFile = 16 << 20
-
-// ReadFile implements Env.
-func (OS) ReadFile(path string) ([]byte, error) {
-	if st, err := os.Stat(path); err == nil && st.Size() > maxFile {
-		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("File too large")}
-	}
-	return os.ReadFile(path)
-}
+// ReadFile implements Env. Key files have the size limit of configuration files.
+func (OS) ReadFile(path string) ([]byte, error) { return braceconf.ReadFile(path) }
 
 // ReadDir implements Env.
 func (OS) ReadDir(dir string) []string {

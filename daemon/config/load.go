@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // DefaultPath is the configuration file if none is given.
@@ -35,7 +36,7 @@ func ParseFile(path string, env Env, m *icmap.Map) (Origin, error) {
 	if err != nil {
 		return nil, fmt.Errorf("Can't read file %s: %s", path, reason(err))
 	}
-	l := loader{env: env, m: m, file: path, origin: make(Origin)}
+	l := newLoader(path, env, m)
 	root, errs := parse(path, text)
 	l.errs = errs
 	l.walk(root, "")
@@ -47,33 +48,34 @@ func ParseFile(path string, env Env, m *icmap.Map) (Origin, error) {
 
 // directories reads the files of uidgid.d and service.d.
 func (l *loader) directories(dir string) error {
-	for _, p := range l.env.ReadDir(filepath.Join(dir, "uidgid.d")) {
-		text, err := l.env.ReadFile(p)
-		if err != nil {
-			continue // as the C daemon: not for us to read
-		}
-		l.file = p
-		root, errs := parse(p, text)
-		l.errs = errs
-		l.uidgidFile(root, 0)
-		if err := l.errs.err(); err != nil {
-			return err
-		}
+	if err := l.directory(filepath.Join(dir, "uidgid.d"), func(root *section) { l.uidgidFile(root, 0) }); err != nil {
+		return err
 	}
 	// 1.x has sections for services in files of their own too.
-	for _, p := range l.env.ReadDir(filepath.Join(dir, "service.d")) {
-		text, err := l.env.ReadFile(p)
-		if err != nil {
-			continue
-		}
-		l.file = p
-		root, errs := parse(p, text)
-		l.errs = errs
+	return l.directory(filepath.Join(dir, "service.d"), func(root *section) {
 		for i := range root.items {
 			if sub := root.items[i].sub; sub != nil && sub.path == "service" {
 				l.walk(sub, "")
 			}
 		}
+	})
+}
+
+func (l *loader) directory(dir string, load func(root *section)) error {
+	var size directorySize
+	for _, p := range l.env.ReadDir(dir) {
+		text, err := l.env.ReadFile(p)
+		if err == nil {
+			err = size.add(text)
+		} else if !errors.Is(err, braceconf.ErrTooLarge) {
+			continue // as the C daemon: not for us to read
+		}
+		if err != nil {
+			return fmt.Errorf("Can't read file %s: %s", p, reason(err))
+		}
+		root, errs := parse(p, text)
+		l.file, l.errs = p, errs
+		load(root)
 		if err := l.errs.err(); err != nil {
 			return err
 		}
@@ -84,7 +86,7 @@ func (l *loader) directories(dir string) error {
 // Parse reads the text of a configuration file, without uidgid.d; file is the
 // name for messages.
 func Parse(file string, text []byte, env Env, m *icmap.Map) (Origin, error) {
-	l := loader{env: env, m: m, file: file, origin: make(Origin)}
+	l := newLoader(file, env, m)
 	root, errs := parse(file, text)
 	l.errs = errs
 	l.walk(root, "")
@@ -93,10 +95,13 @@ func Parse(file string, text []byte, env Env, m *icmap.Map) (Origin, error) {
 
 // reason is strerror for what lies beneath a file error.
 func reason(err error) string {
+	capital := func(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 	var errno syscall.Errno
 	if errors.As(err, &errno) {
-		s := errno.Error()
-		return strings.ToUpper(s[:1]) + s[1:]
+		return capital(errno.Error())
+	}
+	if errors.Is(err, braceconf.ErrTooLarge) {
+		return capital(braceconf.ErrTooLarge.Error())
 	}
 	var pe *fs.PathError
 	if errors.As(err, &pe) {
@@ -115,6 +120,13 @@ type loader struct {
 	nodes  int // index of the next node in the current nodelist
 	// element is the one of cluster.conf that the values come from; "" in corosync.conf.
 	element string
+
+	listed   nodeCounter
+	accounts map[[2]string]uint32 // by "uid" or "gid", and name
+}
+
+func newLoader(file string, env Env, m *icmap.Map) *loader {
+	return &loader{env: env, m: m, file: file, origin: Origin{}, listed: nodeCounter{}, accounts: map[[2]string]uint32{}}
 }
 
 // known are the sections with rules of their own. Other sections have those of
@@ -129,7 +141,7 @@ var known = map[string]bool{
 
 func (l *loader) fail(line int, format string, args ...any) {
 	if l.element != "" {
-		format = "<" + l.element + ">: " + format
+		format = "<" + clip(l.element, icmap.KeyMaxLen) + ">: " + format
 	}
 	l.errs.add(Pos{l.file, line}, format, args...)
 }
@@ -148,6 +160,9 @@ func (l *loader) set(line int, key string, v icmap.Value) {
 		return
 	}
 	l.origin[key] = Pos{l.file, line}
+	if l.listed.overflows(key) {
+		l.fail(line, "too many nodes; the limit is %d", maxNodes)
+	}
 }
 
 // str makes the value of a text; like a C string it ends at a NUL byte.
@@ -302,6 +317,7 @@ func (l *loader) closeSubsys(s *section, g *group) {
 		return
 	}
 	prefix := "logging.logger_subsys." + g.subsys.value + "."
+	prefix = clip(prefix, maxErrorText)
 	// In these sections the first of equal keys wins, as in the C daemon.
 	for i := len(g.items) - 1; i >= 0; i-- {
 		l.set(g.items[i].line, prefix+g.items[i].key, g.items[i].v)
@@ -324,6 +340,7 @@ func (l *loader) closeDaemon(s *section, g *group) {
 	case g.subsys != nil:
 		prefix += g.subsys.value + "."
 	}
+	prefix = clip(prefix, maxErrorText)
 	for i := len(g.items) - 1; i >= 0; i-- {
 		l.set(g.items[i].line, prefix+g.items[i].key, g.items[i].v)
 	}
@@ -419,7 +436,7 @@ func (l *loader) uidgid(it *item) {
 	switch it.key {
 	case "uid":
 		if id, ok = uint32(n), numeric; !ok {
-			id, ok = l.env.UID(it.value)
+			id, ok = l.account(it, l.env.UID)
 		}
 		if !ok {
 			l.fail(it.line, "The '%s' user is not found in /etc/passwd, please read the documentation.", it.value)
@@ -427,7 +444,7 @@ func (l *loader) uidgid(it *item) {
 		}
 	case "gid":
 		if id, ok = uint32(n), numeric; !ok {
-			id, ok = l.env.GID(it.value)
+			id, ok = l.account(it, l.env.GID)
 		}
 		if !ok {
 			l.fail(it.line, "The '%s' group is not found in /etc/group, please read the documentation.", it.value)
@@ -438,6 +455,18 @@ func (l *loader) uidgid(it *item) {
 		return
 	}
 	l.set(it.line, fmt.Sprintf("uidgid.config.%s.%d", it.key, id), icmap.Uint8(1))
+}
+
+// account resolves a user or a group. A lookup may start a process, so none is made whose result is known or unused.
+func (l *loader) account(it *item, lookup func(string) (uint32, bool)) (uint32, bool) {
+	key := [2]string{it.key, it.value}
+	id, ok := l.accounts[key]
+	if !ok && !l.errs.fullAt(it.line) {
+		if id, ok = lookup(it.value); ok {
+			l.accounts[key] = id
+		}
+	}
+	return id, ok
 }
 
 // uidgidFile loads a file of uidgid.d: only uidgid sections, and in them only

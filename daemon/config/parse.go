@@ -1,17 +1,12 @@
 package config
 
 import (
-	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
-)
 
-// Limits of the grammar, those of the C daemon.
-const (
-	lineMaxLen = 510 // bytes of a line without its line feed
-	pathMaxLen = 254 // bytes of a key with the sections before it
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // maxErrors bounds how many errors one file yields.
@@ -57,13 +52,19 @@ func (e Errors) Unwrap() []error {
 
 // add keeps the list in line order; errors of one line stay in order of arrival.
 func (e *Errors) add(pos Pos, format string, args ...any) {
-	x := &SyntaxError{pos, fmt.Sprintf(format, args...)}
+	if e.fullAt(pos.Line) {
+		return
+	}
+	x := &SyntaxError{pos, clip(fmt.Sprintf(format, args...), maxErrorText)}
 	i, _ := slices.BinarySearchFunc(*e, pos.Line+1, func(o *SyntaxError, line int) int { return o.Line - line })
 	*e = slices.Insert(*e, i, x)
 	if len(*e) > maxErrors {
 		*e = (*e)[:maxErrors]
 	}
 }
+
+// fullAt reports whether an error in a line would be dropped.
+func (e Errors) fullAt(line int) bool { return len(e) == maxErrors && e[maxErrors-1].Line <= line }
 
 // err returns nil for no errors.
 func (e Errors) err() error {
@@ -102,113 +103,28 @@ func (s *section) join(key string) string {
 // parse reads text into a tree. It stops at the first error, and what came
 // before is in the tree.
 func parse(file string, text []byte) (*section, Errors) {
-	var errs Errors
+	body, errs := scan(file, text)
 	root := &section{}
-	stack := []*section{root}
-	n := 0
-	fail := func(msg string) (*section, Errors) {
-		errs.add(Pos{file, n}, "%s", msg)
-		return root, errs
-	}
-	text = bytes.TrimPrefix(text, []byte("\ufeff")) // a byte-order mark
-	for len(text) > 0 {
-		n++
-		line, rest, terminated := bytes.Cut(text, []byte{'\n'})
-		text = rest
-		// The C daemon's buffer takes one byte more if no line feed follows.
-		if len(line) > lineMaxLen && (terminated || len(line) > lineMaxLen+1) {
-			return fail("Line too long")
-		}
-		l := string(bytes.TrimSuffix(line, []byte{'\r'}))
-		l = trimRight(l, blanks)
-		if t := trimLeft(l); t == "" || t[0] == '#' {
-			continue
-		}
-		cur := stack[len(stack)-1]
-		if name, after, ok := strings.Cut(l, "{"); ok {
-			name = trimName(name)
-			switch {
-			case name == "":
-				return fail("Missing section name before opening bracket '{'")
-			case trim(after) != "":
-				return fail("Extra characters after opening bracket '{'")
-			case len(cur.path)+len(name)+1 > pathMaxLen:
-				return fail("Start of section makes total cmap path too long")
-			}
-			sub := &section{path: cur.join(name), line: n}
-			cur.items = append(cur.items, item{line: n, sub: sub})
-			stack = append(stack, sub)
-			continue
-		}
-		if key, value, ok := strings.Cut(l, ":"); ok {
-			if key = trimName(key); key == "" {
-				return fail("Key name can't be empty")
-			}
-			if len(cur.path)+len(key)+1 > pathMaxLen {
-				return fail("New key makes total cmap path too long")
-			}
-			cur.items = append(cur.items, item{line: n, key: key, value: trim(value)})
-			continue
-		}
-		if strings.Contains(l, "}") {
-			switch {
-			case trim(l) != "}":
-				return fail("Extra characters before or after closing bracket '}'")
-			case len(stack) == 1:
-				return fail("Unexpected closing brace")
-			}
-			cur.end = n
-			stack = stack[:len(stack)-1]
-			continue
-		}
-		return fail("Line is not opening or closing section or key value")
-	}
-	if len(stack) > 1 {
-		return fail("Missing closing brace")
-	}
-	return root, nil
+	root.fill(body)
+	return root, errs
 }
 
-const blanks = " \t"
-
-func trim(s string) string { return trimLeft(trimRight(s, blanks)) }
-
-// trimLeft removes blanks, and the no-break spaces that come with text copied from web pages. 3.1.8 removes the byte 0xA0
-// wherever it stands, and so breaks letters such as à.
-func trimLeft(s string) string {
-	for {
-		t := strings.TrimPrefix(strings.TrimLeft(s, blanks), "\u00a0")
-		if r, n := utf8.DecodeRuneInString(t); r == utf8.RuneError && n == 1 && t[0] == 0xa0 {
-			t = t[1:]
-		}
-		if len(t) == len(s) {
-			return s
-		}
-		s = t
+func scan(file string, text []byte) ([]braceconf.Statement, Errors) {
+	body, err := braceconf.Parse(string(text), braceconf.Corosync)
+	if e, ok := errors.AsType[*braceconf.Error](err); ok {
+		return body, Errors{{Pos{file, e.Line}, e.Text}}
 	}
+	return body, nil
 }
 
-// trimRight is trimLeft for the other end, with the characters to take away.
-func trimRight(s, cut string) string {
-	for {
-		t := strings.TrimSuffix(strings.TrimRight(s, cut), "\u00a0")
-		if r, n := utf8.DecodeLastRuneInString(t); r == utf8.RuneError && n == 1 && t[len(t)-1] == 0xa0 {
-			t = t[:len(t)-1]
+func (s *section) fill(body []braceconf.Statement) {
+	s.items = make([]item, len(body))
+	for i, b := range body {
+		if !b.Section {
+			s.items[i] = item{line: b.Line, key: b.Name, value: b.Value}
+			continue
 		}
-		if len(t) == len(s) {
-			return s
-		}
-		s = t
+		s.items[i] = item{line: b.Line, sub: &section{path: s.join(b.Name), line: b.Line, end: b.End}}
+		s.items[i].sub.fill(b.Body)
 	}
-}
-
-// trimName trims a key or section name. Colons at its end are dropped, so that
-// `totem: {` opens section totem.
-func trimName(s string) string {
-	s = trimLeft(s)
-	// The first byte always stays, as in the C daemon: `:{` is a section ":".
-	if len(s) > 1 {
-		return s[:1] + trimRight(s[1:], blanks+":{")
-	}
-	return s
 }

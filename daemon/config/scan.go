@@ -1,6 +1,10 @@
 package config
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
+)
 
 // Statement is a key with its value, or a section, as it stands in a file.
 type Statement struct {
@@ -14,20 +18,17 @@ type Statement struct {
 // Scan parses the text of a corosync.conf without interpreting it. After a syntax error it returns the statements
 // before the error. file is the name for messages.
 func Scan(file string, text []byte) ([]Statement, error) {
-	root, errs := parse(file, text)
-	return root.statements(), errs.err()
+	body, errs := scan(file, text)
+	return statements(body), errs.err()
 }
 
-func (s *section) statements() []Statement {
-	list := make([]Statement, 0, len(s.items))
-	for _, it := range s.items {
-		if it.sub == nil {
-			list = append(list, Statement{Name: it.key, Value: it.value, Line: it.line, End: it.line})
-			continue
+func statements(body []braceconf.Statement) []Statement {
+	list := make([]Statement, len(body))
+	for i, s := range body {
+		list[i] = Statement{Name: s.Name, Value: s.Value, Line: s.Line, End: s.End, Section: s.Section}
+		if s.Section {
+			list[i].Body = statements(s.Body)
 		}
-		list = append(list, Statement{
-			Name: strings.TrimPrefix(it.sub.path, s.join("")), Line: it.line, End: it.sub.end, Section: true, Body: it.sub.statements(),
-		})
 	}
 	return list
 }

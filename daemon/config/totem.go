@@ -289,6 +289,7 @@ func (c *Config) readInterfaces(m *icmap.Map, reload bool) error {
 			l.PingPrecision, l.PongCount = 2048, 2
 		}
 	}
+	last := -1
 	for key := range m.All("totem.interface.") {
 		num, word, ok := strings.Cut(strings.TrimPrefix(key, "totem.interface."), ".")
 		if !ok || num == "" || word == "" {
@@ -302,6 +303,10 @@ func (c *Config) readInterfaces(m *icmap.Map, reload bool) error {
 			return fmt.Errorf("parse error in config: interface ring number %d is bigger than allowed maximum %d%s",
 				n, MaxLinks-1, c.origin.of(key))
 		}
+		if int(n) == last {
+			continue
+		}
+		last = int(n)
 		if err := c.readInterface(m, int(n), reload); err != nil {
 			return err
 		}

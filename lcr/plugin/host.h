@@ -7,6 +7,9 @@
 
 #include <stdint.h>
 
+/* The last argument of the host. With it, executables of different releases fail instead of misreading frames. */
+#define HOST_PROTOCOL "2"
+
 /* Every frame begins with this. Bodies begin at a multiple of 8. */
 struct frame {
 	uint32_t size; /* of the whole, padded to a multiple of 8 */
@@ -18,7 +21,7 @@ struct frame {
 };
 
 enum to_plugin {
-	TO_START = 1,      /* number: this node; body: corosync.conf */
+	TO_START = 1,      /* number: this node; body: corosync.conf, as a list of struct statement */
 	TO_ADDRESSES,      /* body: struct address[] */
 	TO_CONFIGURATION,  /* number: 0 regular, 1 transitional; body: struct ring, then lists */
 	TO_MESSAGE,        /* number: sender */
@@ -42,6 +45,15 @@ enum from_plugin {
 	FROM_SYNCED,       /* number: engine */
 	FROM_LOG,          /* number: priority of syslog */
 	FROM_EXIT,
+};
+
+enum statement_kind { STATEMENT_KEY = 1, STATEMENT_OPEN, STATEMENT_CLOSE };
+
+/* The name and the value follow, without padding. */
+struct statement {
+	uint32_t kind;
+	uint32_t name_length;
+	uint32_t value_length; /* a key's includes its NUL */
 };
 
 struct address {

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "host.h"
 #include "plugin.h"
 
 struct key {
@@ -160,48 +161,28 @@ int object_name_get(uint64_t object, char *name, size_t *length)
 	return 0;
 }
 
-/* trimmed sets the ends of a text without the blanks around it. */
-static void trimmed(const char **from, const char **to)
+/* configuration_load stores the body of TO_START. It returns -1 if that is malformed. */
+int configuration_load(const char *tree, size_t length)
 {
-	while (*from < *to && strchr(" \t\r", **from) != NULL)
-		(*from)++;
-	while (*to > *from && strchr(" \t\r", (*to)[-1]) != NULL)
-		(*to)--;
-}
-
-/* configuration_read makes the tree of a file that the daemon has checked. */
-void configuration_read(const char *text, size_t length)
-{
-	const char *end = text + length, *line, *next, *last, *middle, *name_end;
+	const char *end = tree + length;
+	struct statement s;
 	uint64_t at;
 
 	object_create(0, &at, "", 0);
-	for (line = text; line < end; line = next + 1) {
-		next = memchr(line, '\n', (size_t)(end - line));
-		if (next == NULL)
-			next = end;
-		last = next;
-		trimmed(&line, &last);
-		if (line == last || *line == '#')
-			continue;
-		if (last[-1] == '{') {
-			name_end = last - 1;
-			trimmed(&line, &name_end);
-			while (name_end > line && name_end[-1] == ':')
-				name_end--;
-			object_create(at, &at, line, (size_t)(name_end - line));
-		} else if (*line == '}') {
+	while ((size_t)(end - tree) >= sizeof s) {
+		memcpy(&s, tree, sizeof s);
+		tree += sizeof s;
+		if ((uint64_t)s.name_length + s.value_length > (size_t)(end - tree))
+			return -1;
+		if (s.kind == STATEMENT_KEY)
+			object_key_create(at, tree, s.name_length, tree + s.name_length, s.value_length);
+		else if (s.kind == STATEMENT_OPEN)
+			object_create(at, &at, tree, s.name_length);
+		else if (s.kind == STATEMENT_CLOSE)
 			at = objects[at].parent;
-		} else if ((middle = memchr(line, ':', (size_t)(last - line))) != NULL) {
-			const char *value = middle + 1;
-			char *terminated;
-
-			name_end = middle;
-			trimmed(&line, &name_end);
-			trimmed(&value, &last);
-			terminated = copy(value, (size_t)(last - value)); /* plug-ins take values for strings */
-			object_key_create(at, line, (size_t)(name_end - line), terminated, (size_t)(last - value) + 1);
-			free(terminated);
-		}
+		else
+			return -1;
+		tree += s.name_length + s.value_length;
 	}
+	return tree == end ? 0 : -1;
 }

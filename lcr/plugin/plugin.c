@@ -445,8 +445,8 @@ int main(int argc, char **argv)
 	struct pollfd p = { .fd = LINE, .events = POLLIN };
 	struct frame *f;
 
-	if (argc != 4) {
-		fprintf(stderr, "corosync-plugin-host is an internal helper of corosync-plugin; do not run it directly\n");
+	if (argc != 5 || strcmp(argv[4], HOST_PROTOCOL) != 0) {
+		fprintf(stderr, "corosync-plugin-host is an internal helper of corosync-plugin of the same release; do not run it directly\n");
 		return 2;
 	}
 	directory = argv[1];
@@ -455,7 +455,10 @@ int main(int argc, char **argv)
 		if (receive() != 0)
 			return 1;
 	this_node = f->number;
-	configuration_read((char *)(f + 1), f->length);
+	if (configuration_load((char *)(f + 1), f->length) != 0) {
+		fprintf(stderr, "%s: malformed configuration\n", argv[0]);
+		return 1;
+	}
 	while ((f = next()) == NULL) /* the engines ask for addresses when they begin */
 		if (receive() != 0)
 			return 1;

@@ -37,7 +37,7 @@ int work_due(void); /* milliseconds until something is due; -1 for never */
 void work_run(void);
 
 /* objdb.c: the object database, with the configuration file */
-void configuration_read(const char *text, size_t length);
+int configuration_load(const char *tree, size_t length);
 int object_create(uint64_t parent, uint64_t *out, const void *name, size_t length);
 int object_key_create(uint64_t object, const void *key, size_t key_length, const void *value, size_t length);
 int object_key_get(uint64_t object, const void *key, size_t key_length, void **value, size_t *length);

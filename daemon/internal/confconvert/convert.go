@@ -108,8 +108,9 @@ func (d *document) convertInterfaces() {
 	for _, iface := range d.all("totem.interface") {
 		d.drop(iface.Body, "the nodelist has the addresses", "bindnetaddr", "member")
 		d.drop(iface.Body, "knet uses no multicast", "mcastaddr", "broadcast", "ttl")
+		link := fmt.Sprint(linkOf(iface))
 		for _, s := range config.Find(iface.Body, "ringnumber") {
-			d.replace(s, "linknumber", fmt.Sprint(linkOf(iface)))
+			d.replace(s, "linknumber", link)
 			d.note("Renamed ringnumber to linknumber.")
 		}
 	}
@@ -141,10 +142,14 @@ func (d *document) convertOtherSections() {
 	}
 	renamed := map[string]string{"to_file": "to_logfile", "syslog_level": "syslog_priority"}
 	for _, logging := range append(d.all("logging"), d.all("logging.logger_subsys")...) {
+		present := map[string]bool{}
+		for _, s := range logging.Body {
+			present[s.Name] = true
+		}
 		for _, s := range logging.Body {
 			switch name := renamed[s.Name]; {
 			case name == "":
-			case config.Last(logging.Body, name).Line != 0:
+			case present[name]:
 				d.remove(s)
 			default:
 				d.replace(s, name, s.Value)

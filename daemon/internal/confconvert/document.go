@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // document is a file with pending edits. Line numbers always refer to the original.
@@ -19,10 +20,14 @@ type document struct {
 
 func scan(file string, text []byte) (*document, error) {
 	top, err := config.Scan(file, text)
-	body := strings.TrimPrefix(strings.ReplaceAll(string(text), "\r\n", "\n"), "\ufeff")
-	return &document{
-		top: top, lines: strings.Split(strings.TrimSuffix(body, "\n"), "\n"), removed: map[int]bool{}, before: map[int][]string{},
-	}, err
+	d := &document{top: top, removed: map[int]bool{}, before: map[int][]string{}}
+	if err != nil {
+		return d, err
+	}
+	for line := range braceconf.Lines(string(text)) {
+		d.lines = append(d.lines, strings.TrimSuffix(strings.TrimSuffix(line, "\r\n"), "\n"))
+	}
+	return d, nil
 }
 
 func (d *document) all(path string) []config.Statement { return config.Find(d.top, path) }

@@ -104,7 +104,10 @@ func (d *document) nameOf(n node, links int) string {
 }
 
 func (d *document) completeNodes(listed []config.Statement, links int) error {
-	free := 0
+	free, taken := 0, map[int]bool{}
+	for _, s := range listed {
+		taken[nodeID(s)] = true
+	}
 	for _, s := range listed {
 		n := node{name: config.Last(s.Body, "name").Value}
 		for link := range links {
@@ -119,7 +122,7 @@ func (d *document) completeNodes(listed []config.Statement, links int) error {
 		if nodeID(s) != 0 {
 			continue
 		}
-		for free++; slices.ContainsFunc(listed, func(o config.Statement) bool { return nodeID(o) == free }); {
+		for free++; taken[free]; {
 			free++
 		}
 		d.set(s, "nodeid", strconv.Itoa(free))

@@ -71,7 +71,7 @@ var oldProviders = []string{"quorum_cman", "corosync_quorum_ykd", "corosync_ykd"
 
 func (d *document) sctp() (list []obstacle) {
 	for _, s := range d.all("totem.interface.knet_transport") {
-		if s.Value == "sctp" {
+		if s.Value == "sctp" && len(list) < config.MaxLinks {
 			list = append(list, obstacle{s.Line, "SCTP links are not supported; move the link to UDP, see SCTP in corosync.conf(5)"})
 		}
 	}

@@ -1,13 +1,13 @@
 package conflint
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // Problem is a suspect statement. Text says how it is read, and how to fix it.
@@ -27,9 +27,10 @@ func (p Problem) String() string {
 const maxProblems = 50
 
 type linter struct {
-	file     string
-	top      []config.Statement
-	problems []Problem
+	file      string
+	top       []config.Statement
+	problems  []Problem
+	hasCipher bool
 }
 
 func (l *linter) report(line int, format string, args ...any) {
@@ -41,16 +42,15 @@ func Check(file string, text []byte, cfg *config.Config) []Problem {
 	l := &linter{file: file}
 	var err error
 	l.top, err = config.Scan(file, text)
-	switch {
-	case bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")):
-		l.report(0, "the file is encoded in UTF-16; convert it with: iconv -f UTF-16 -t UTF-8")
-	case bytes.Count(text, []byte("\r")) > 1 && !bytes.Contains(bytes.TrimRight(text, "\r\n"), []byte("\n")):
-		l.report(0, `lines end with a carriage return only, so the file is read as one line; convert it with: tr '\r' '\n'`)
+	switch encoding := braceconf.CheckEncoding(string(text)); {
+	case encoding != nil:
+		l.report(0, "%v", encoding)
 	case err != nil:
 		l.syntax(text, err)
 	case len(l.top) == 0:
 		l.report(0, "the file is empty or has only comments; it needs at least a totem and a nodelist section, see corosync.conf(5)")
 	default:
+		l.hasCipher = config.Last(l.top, "totem.crypto_cipher").Line != 0
 		l.section("", l.top)
 		l.duplicates()
 		l.links()
@@ -66,13 +66,17 @@ func Check(file string, text []byte, cfg *config.Config) []Problem {
 // syntax explains the syntax errors that come from the habits of other formats.
 func (l *linter) syntax(text []byte, err error) {
 	errs, _ := err.(config.Errors) //nolint:errorlint // Scan does not wrap
-	lines := strings.Split(string(text), "\n")
 	for _, e := range errs {
+		lines := strings.SplitN(string(text), "\n", e.Line+1)
 		switch line := lines[min(e.Line, len(lines))-1]; {
 		case strings.HasPrefix(e.Text, "Extra characters") && strings.Contains(line, "#"):
 			l.report(e.Line, "a comment needs its own line")
 		case strings.HasPrefix(e.Text, "Extra characters"):
 			l.report(e.Line, "write one statement per line, and a closing brace on its own line")
+		case e.Text == "Line too long":
+			l.report(e.Line, "the limit for a line is %d bytes", braceconf.CorosyncMaxLine)
+		case strings.HasSuffix(e.Text, "path too long"):
+			l.report(e.Line, "the limit for a name with those of its sections is %d bytes", braceconf.CorosyncMaxPath)
 		case strings.HasPrefix(e.Text, "Missing section name"):
 			l.report(e.Line, "put the opening brace on the line of the section's name")
 		case strings.HasPrefix(e.Text, "Line is not") && strings.Contains(line, "="):
@@ -84,6 +88,9 @@ func (l *linter) syntax(text []byte, err error) {
 // section checks the body of a section that the daemon knows.
 func (l *linter) section(path string, body []config.Statement) {
 	for i := range body {
+		if len(l.problems) >= maxProblems {
+			return // later lines would not be reported
+		}
 		s := &body[i]
 		name := join(path, s.Name)
 		switch key := keys[name]; {

@@ -2,7 +2,6 @@ package conflint
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +34,21 @@ var keys = func() map[string]*config.Key {
 	return m
 }()
 
+var (
+	allKeys, allSections   = slices.Sorted(maps.Keys(keys)), slices.Concat(sections, otherSections)
+	keyWords, sectionWords = bySection(allKeys), bySection(allSections)
+)
+
+// bySection groups the last words of dotted names by the path before them.
+func bySection(names []string) map[string][]string {
+	words := map[string][]string{}
+	for _, name := range names {
+		path, word := split(name)
+		words[path] = append(words[path], word)
+	}
+	return words
+}
+
 // foreign keys belong to other software or are obsolete and harmless, although they resemble ours.
 var foreign = []string{
 	"totem.cluster_uuid", "totem.crypto_type", "totem.interface.ringnumber", "nodelist.node.id", "quorum.device.mode",
@@ -59,22 +73,21 @@ func describe(path string) string {
 	return "in section " + path
 }
 
-// digits matches the number of a link, so that the spelling of ring1_addr can be compared with ring0_addr.
-var digits = regexp.MustCompile(`[0-7]`)
+// toLink0 replaces the number of a link, so that the spelling of ring1_addr can be compared with ring0_addr.
+var toLink0 = strings.NewReplacer("1", "0", "2", "0", "3", "0", "4", "0", "5", "0", "6", "0", "7", "0")
 
 func (l *linter) unknownKey(path string, s *config.Statement) {
 	name := join(path, s.Name)
 	if slices.Contains(foreign, name) {
 		return
 	}
-	known := slices.Sorted(maps.Keys(keys))
 	word := s.Name
 	if path == "nodelist.node" {
-		word = digits.ReplaceAllString(strings.Replace(word, "link", "ring", 1), "0")
+		word = toLink0.Replace(strings.Replace(word, "link", "ring", 1))
 	}
-	right, home := nearest(known, path, word), homeOf(known, s.Name)
-	if number := digits.FindString(s.Name); right == "ring0_addr" && number != "" {
-		right = "ring" + number + "_addr"
+	right, home := nearest(keyWords[path], word), homes[s.Name]
+	if i := strings.IndexAny(s.Name, "01234567"); right == "ring0_addr" && i >= 0 {
+		right = "ring" + s.Name[i:i+1] + "_addr"
 	}
 	switch {
 	case synonyms[name] != "":
@@ -87,9 +100,9 @@ func (l *linter) unknownKey(path string, s *config.Statement) {
 }
 
 func (l *linter) unknownSection(path string, s *config.Statement) {
-	known, name := slices.Concat(sections, otherSections), join(path, s.Name)
+	known, name := allSections, join(path, s.Name)
 	i := slices.IndexFunc(known, func(k string) bool { _, word := split(k); return word == s.Name })
-	switch right := nearest(known, path, s.Name); {
+	switch right := nearest(sectionWords[path], s.Name); {
 	case slices.Contains(known, name):
 	case name == "nozzle":
 		l.report(s.Line, "nozzle devices are not supported, so this section creates no interface; remove it")
@@ -103,54 +116,45 @@ func (l *linter) unknownSection(path string, s *config.Statement) {
 	}
 }
 
-// homeOf returns the section in which word is an effective key. Common words say nothing about the author's intent.
-func homeOf(known []string, word string) string {
-	if slices.Contains([]string{"name", "timeout", "version", "priority", "key", "model"}, word) {
-		return ""
+// homes maps a word to the first section in which it is an effective key. Common words say nothing about the author's intent.
+var homes = func() map[string]string {
+	m, common := map[string]string{}, []string{"name", "timeout", "version", "priority", "key", "model"}
+	for _, name := range slices.Backward(allKeys) {
+		if path, word := split(name); !keys[name].Ignored && !slices.Contains(common, word) {
+			m[word] = path
+		}
 	}
-	for _, name := range known {
-		if path, w := split(name); w == word && !keys[name].Ignored {
-			return path
+	return m
+}()
+
+var toUnderscores = strings.NewReplacer("-", "_", " ", "_")
+
+// nearest returns the known word of which word is a likely misspelling.
+func nearest(known []string, word string) string {
+	word = toUnderscores.Replace(strings.ToLower(word))
+	for edits := range min(len(word)/4, 2) + 1 {
+		for _, w := range known {
+			if within(word, w, edits) {
+				return w
+			}
 		}
 	}
 	return ""
 }
 
-// nearest returns the known word in path of which word is a likely misspelling.
-func nearest(known []string, path, word string) (best string) {
-	word = strings.NewReplacer("-", "_", " ", "_").Replace(strings.ToLower(word))
-	limit := min(len(word)/4, 2)
-	for _, name := range known {
-		if p, w := split(name); p == path {
-			if d := distance(word, w); d <= limit {
-				best, limit = w, d-1
-			}
-		}
+// within reports whether at most n insertions, deletions, substitutions and transpositions turn a into b.
+func within(a, b string, n int) bool {
+	if n == 0 || len(a) > len(b)+n || len(b) > len(a)+n {
+		return a == b
 	}
-	return best
-}
-
-// distance counts the insertions, deletions, substitutions and transpositions that turn a into b.
-func distance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			if i == 0 || j == 0 {
-				d[i][j] = i + j
-				continue
-			}
-			substitution := 1
-			if a[i-1] == b[j-1] {
-				substitution = 0
-			}
-			d[i][j] = min(d[i-1][j]+1, d[i][j-1]+1, d[i-1][j-1]+substitution)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
-				d[i][j] = min(d[i][j], d[i-2][j-2]+1)
-			}
-		}
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
 	}
-	return d[len(a)][len(b)]
+	if a == "" || b == "" {
+		return true
+	}
+	swapped := len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0]
+	return within(a[1:], b, n-1) || within(a, b[1:], n-1) || within(a[1:], b[1:], n-1) || swapped && within(a[2:], b[2:], n-1)
 }
 
 // linkOfAddr returns the N of ringN_addr, or -1.

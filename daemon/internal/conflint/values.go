@@ -90,7 +90,7 @@ func (l *linter) switchValue(name string, key *config.Key, s *config.Statement) 
 		fix += ", and move the comment to its own line"
 	}
 	effect := ""
-	if name == "totem.secauth" && config.Last(l.top, "totem.crypto_cipher").Line == 0 {
+	if name == "totem.secauth" && !l.hasCipher {
 		effect = ", so traffic is NOT encrypted"
 	}
 	l.report(s.Line, "%s is %q, which is read as %s%s; %s", name, s.Value, key.Default, effect, fix)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/corosync-go/corosync/lcr/internal/keeper"
 	"github.com/corosync-go/corosync/lcr/internal/saf/amf"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
@@ -119,7 +120,7 @@ func (m *manager) start(ctx context.Context) error {
 	if file == "" {
 		file = amfFile
 	}
-	b, err := os.ReadFile(file)
+	b, err := braceconf.ReadFile(file)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -128,9 +129,6 @@ func (m *manager) start(ctx context.Context) error {
 			return fmt.Errorf("%s:%s", file, strings.ReplaceAll(err.Error(), "\n", "\n"+file+":"))
 		}
 		m.text = amf.Normal(string(b))
-		if len(m.text) > amf.MaxText {
-			return fmt.Errorf("%s is longer than %d bytes", file, amf.MaxText)
-		}
 	}
 	host, err := os.Hostname()
 	if err != nil {

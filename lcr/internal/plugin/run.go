@@ -180,7 +180,7 @@ func (s *server) start(ctx context.Context, end context.CancelCauseFunc) (*os.Fi
 		return ours, nil
 	}
 	defer theirs.Close()
-	cmd := exec.CommandContext(ctx, s.set.Host, s.set.Directory, s.set.Name, strconv.Itoa(s.set.Version))
+	cmd := exec.CommandContext(ctx, s.set.Host, s.set.Directory, s.set.Name, strconv.Itoa(s.set.Version), hostProtocol)
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = os.Stdout, os.Stderr, []*os.File{theirs}
 	if err := cmd.Start(); err != nil {
 		ours.Close()
@@ -199,9 +199,9 @@ func reason(err error) error {
 
 // greet tells the plug-in about this node, and learns what it offers.
 func (s *server) greet(ctx context.Context, line *os.File) (service uint32, err error) {
-	conf, err := os.ReadFile(s.set.Config)
+	conf, err := readConfig(s.set.Config)
 	if err != nil {
-		conf = nil // the daemon may have another one; the plug-in has its defaults
+		return 0, err
 	}
 	if _, err := line.Write(frame(toStart, s.node, 0, conf)); err != nil {
 		return 0, err

@@ -6,6 +6,9 @@ import (
 	"io"
 )
 
+// hostProtocol is HOST_PROTOCOL of lcr/plugin/host.h.
+const hostProtocol = "2"
+
 // Frames between this program and the process with the plug-in. lcr/plugin/host.h has the other end, with
 // the meaning of each.
 const (

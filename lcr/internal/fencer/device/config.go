@@ -3,12 +3,13 @@ package device
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // ConfigFile is read for each attempt, so a change needs no reload.
@@ -75,5 +76,5 @@ func readPrivate(path string) ([]byte, error) {
 	if owner := info.Sys().(*syscall.Stat_t).Uid; !info.Mode().IsRegular() || int(owner) != os.Geteuid() || info.Mode()&0o077 != 0 {
 		return nil, fmt.Errorf("%s must be a regular file of root with mode 0600, but has owner %d and mode %v", path, owner, info.Mode())
 	}
-	return io.ReadAll(f)
+	return braceconf.Read(f)
 }

@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -9,102 +10,70 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
-// The sections, in the order in which they nest.
-const (
-	atTop = iota
-	inDevice
-	inOptions
-)
+// maxOptions bounds the options of a device. An agent's output is searched for each.
+const maxOptions = 256
 
-const byteOrderMark = "\ufeff"
-
-var (
-	toLineFeeds     = strings.NewReplacer("\r\n", "\n", "\r", "\n")
-	trailingComment = regexp.MustCompile(`\s+#.*`)
-	quoted          = regexp.MustCompile(`^"(.*)"$`)
-)
-
-// parser reads the syntax of corosync.conf. Any line may hold a password, so errors quote none.
-type parser struct {
-	Config
-	depth int
-	line  int
-	given [inOptions + 1][]string // the keys of the open sections
+// parse reads fence.conf. Any line may hold a password, so errors quote none.
+func parse(text string) (Config, error) {
+	c := defaults()
+	body, syntax := braceconf.Parse(text, braceconf.Fence)
+	// The statements precede a syntax error, and so do their own errors.
+	if err := cmp.Or(readSection(body, c.setGlobal, "device", c.addDevice), syntax); err != nil {
+		return Config{}, fmt.Errorf("line %w", err)
+	}
+	return c, nil
 }
 
-func parse(text string) (Config, error) {
-	if strings.Contains(text, "\x00") {
-		return Config{}, errors.New("the file has NUL bytes, as in UTF-16; convert it with: iconv -f UTF-16 -t UTF-8")
-	}
-	p := parser{Config: defaults()}
-	for line := range strings.Lines(toLineFeeds.Replace(strings.TrimPrefix(text, byteOrderMark))) {
-		p.line++
-		if err := p.statement(strings.TrimSpace(line)); err != nil {
-			return Config{}, fmt.Errorf("line %d: %w", p.line, err)
+// readSection passes the keys of a section to set, and its subsections, which must be called inner, to open.
+func readSection(body []braceconf.Statement, set func(key, value string) error, inner string, open func(braceconf.Statement) error) error {
+	given := map[string]bool{}
+	for _, s := range body {
+		var err error
+		switch {
+		case s.Section && (open == nil || s.Name != inner):
+			err = errors.New("unknown section; valid sections: device, and options within it")
+		case s.Section:
+			if err := open(s); err != nil {
+				return err
+			}
+		case given[s.Name]:
+			err = errors.New("the key is repeated")
+		default:
+			given[s.Name], err = true, set(s.Name, s.Value)
+		}
+		if err != nil {
+			return fmt.Errorf("%d: %w", s.Line, err)
 		}
 	}
-	if p.depth != atTop {
-		return Config{}, fmt.Errorf("line %d: the device section is not closed", p.device().line)
-	}
-	return p.Config, nil
-}
-
-func (p *parser) device() *Device { return &p.Devices[len(p.Devices)-1] }
-
-func (p *parser) statement(line string) error {
-	if p.depth != inOptions || strings.HasPrefix(line, "}") { // a password may contain "#"
-		line = trailingComment.ReplaceAllString(line, "")
-	}
-	key, value, isSetting := strings.Cut(line, ":")
-	section, isSection := strings.CutSuffix(line, "{")
-	switch {
-	case line == "" || line[0] == '#':
-		return nil
-	case isSetting:
-		return p.set(strings.TrimSpace(key), strings.TrimSpace(value))
-	case isSection:
-		return p.open(strings.TrimSpace(section))
-	case line != "}":
-		return errors.New(`expected "key: value", "section {" or "}"`)
-	case p.depth == atTop:
-		return errors.New("no section is open")
-	case p.depth == inDevice && (p.device().Node == "" || p.device().Agent == ""):
-		return errors.New("a device needs the keys node and agent")
-	}
-	p.given[p.depth] = nil
-	p.depth--
 	return nil
 }
 
-func (p *parser) open(section string) error {
-	switch {
-	case p.depth == atTop && section == "device":
-		p.Devices = append(p.Devices, Device{Timeout: time.Minute, Retries: 1, line: p.line})
-	case p.depth != inDevice || section != "options":
-		return errors.New("unknown section; valid sections: device, and options within it")
+func (c *Config) addDevice(s braceconf.Statement) error {
+	d := Device{Timeout: time.Minute, Retries: 1, line: s.Line}
+	addOptions := func(options braceconf.Statement) error { return readSection(options.Body, d.addOption, "", nil) }
+	if err := readSection(s.Body, d.set, "options", addOptions); err != nil {
+		return err
 	}
-	p.depth++
+	if s.End != 0 && (d.Node == "" || d.Agent == "") {
+		return fmt.Errorf("%d: a device needs the keys node and agent", s.End)
+	}
+	c.Devices = append(c.Devices, d)
 	return nil
 }
 
-func (p *parser) set(key, value string) error {
-	if slices.Contains(p.given[p.depth], key) {
-		return errors.New("the key is repeated")
+func unquote(value string) string {
+	if len(value) > 1 && value[0] == '"' && value[len(value)-1] == '"' {
+		return value[1 : len(value)-1]
 	}
-	p.given[p.depth] = append(p.given[p.depth], key)
-	switch plain := quoted.ReplaceAllString(value, "$1"); p.depth {
-	case atTop:
-		return p.setGlobal(key, plain)
-	case inDevice:
-		return p.device().set(key, plain)
-	}
-	return p.device().addOption(key, value)
+	return value
 }
 
 func (c *Config) setGlobal(key, value string) error {
-	switch key {
+	switch value = unquote(value); key {
 	case "action":
 		return oneOf(&c.Action, key, value, "reboot", "off")
 	case "pacemaker":
@@ -126,7 +95,7 @@ func (c *Config) setGlobal(key, value string) error {
 
 func (d *Device) set(key, value string) (err error) {
 	const maxRetries = 100
-	switch key {
+	switch value = unquote(value); key {
 	case "node":
 		d.Node = value
 	case "agent":
@@ -158,6 +127,9 @@ func (d *Device) addOption(name, value string) error {
 		return errors.New("with help or version, the agent would report success without fencing; SNMP agents have snmp_version")
 	case "verbose", "verbose_level", "debug", "debug_file":
 		return errors.New("debugging options are refused, because the agent would log its credentials")
+	}
+	if len(d.options) == maxOptions {
+		return fmt.Errorf("too many options; the limit is %d for a device", maxOptions)
 	}
 	d.options = append(d.options, option{name, value})
 	return nil

@@ -7,50 +7,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
-// entry is a line of the file. One that opens a block has those inside.
-type entry struct {
-	line  int
-	text  string // without the brace
-	block bool
-	inner []*entry
-}
-
-// lines reads the structure of a file.
-func lines(text string) (*entry, error) {
-	root := &entry{block: true}
-	open := []*entry{root}
-	number := 0
-	for line := range strings.Lines(text) {
-		number++
-		line = strings.TrimSpace(line)
-		top := open[len(open)-1]
-		before, block := strings.CutSuffix(line, "{")
-		switch {
-		case line == "" || line[0] == '#':
-		case line == "}" && top == root:
-			return nil, fmt.Errorf("%d: unmatched }", number)
-		case line == "}":
-			open = open[:len(open)-1]
-		default:
-			e := &entry{line: number, text: strings.TrimSpace(before), block: block}
-			top.inner = append(top.inner, e)
-			if block {
-				open = append(open, e)
-			}
-		}
-	}
-	if top := open[len(open)-1]; top != root {
-		return nil, fmt.Errorf("%d: the block %q is not closed", top.line, top.text)
-	}
-	return root, nil
-}
+// maxProblems bounds the errors of one file.
+const maxProblems = 20
 
 // Normal is a configuration without comments and spaces. Nodes with the same one have the same model.
 func Normal(text string) string {
 	var b strings.Builder
-	for line := range strings.Lines(text) {
+	for line := range braceconf.Lines(text) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
@@ -68,26 +35,31 @@ func Normal(text string) string {
 type section struct {
 	line    int
 	name    string
-	entries []*entry
+	entries []braceconf.Statement
 	allowed map[string]bool
 	problem *[]error // of all sections
 }
 
-func newSection(e *entry, name string, problem *[]error) *section {
-	return &section{line: e.line, name: name, entries: e.inner, allowed: make(map[string]bool), problem: problem}
+func newSection(e braceconf.Statement, name string, problem *[]error) *section {
+	return &section{line: e.Line, name: name, entries: e.Body, allowed: make(map[string]bool), problem: problem}
 }
 
 func (s *section) fail(line int, format string, args ...any) {
-	*s.problem = append(*s.problem, fmt.Errorf("%d: %w", line, fmt.Errorf(format, args...)))
+	if !s.full() {
+		*s.problem = append(*s.problem, fmt.Errorf("%d: %.2000s", line, fmt.Sprintf(format, args...)))
+	}
 }
 
+// full reports whether further problems are dropped, so that costly checks can stop.
+func (s *section) full() bool { return len(*s.problem) >= maxProblems }
+
 // take returns the entries with a key.
-func (s *section) take(key string, block bool) (list []*entry, values []string) {
+func (s *section) take(key string, block bool) (list []braceconf.Statement, values []string) {
 	s.allowed[key] = true
 	for _, e := range s.entries {
-		if k, v, _ := strings.Cut(e.text, "="); strings.TrimSpace(k) == key {
-			if e.block != block {
-				s.fail(e.line, "%s has the wrong form (block expected: %t)", key, block)
+		if k, v, _ := strings.Cut(e.Name, "="); strings.TrimSpace(k) == key {
+			if e.Section != block {
+				s.fail(e.Line, "%s has the wrong form (block expected: %t)", key, block)
 				continue
 			}
 			list, values = append(list, e), append(values, strings.TrimSpace(v))
@@ -103,9 +75,9 @@ func (s *section) text(key, missing string) (value string, line int) {
 		return missing, s.line
 	}
 	if len(list) > 1 {
-		s.fail(list[1].line, "%s is defined twice", key)
+		s.fail(list[1].Line, "%s is defined twice", key)
 	}
-	return values[0], list[0].line
+	return values[0], list[0].Line
 }
 
 func (s *section) need(key string) (value string, line int) {
@@ -139,13 +111,15 @@ func (s *section) choice(key string, values ...string) int {
 // blocks returns those of a kind, which have names of their own.
 func (s *section) blocks(key string) (list []*section, names []string) {
 	entries, names := s.take(key, true)
+	seen := map[string]bool{}
 	for i, e := range entries {
 		if names[i] == "" || strings.ContainsAny(names[i], ",= ") {
-			s.fail(e.line, "%s needs a name without spaces, commas and =", key)
+			s.fail(e.Line, "%s needs a name without spaces, commas and =", key)
 		}
-		if slices.Contains(names[:i], names[i]) {
-			s.fail(e.line, "%s %s is defined twice", key, names[i])
+		if seen[names[i]] {
+			s.fail(e.Line, "%s %s is defined twice", key, names[i])
 		}
+		seen[names[i]] = true
 		list = append(list, newSection(e, key+" "+names[i], s.problem))
 	}
 	return list, names
@@ -155,11 +129,11 @@ func (s *section) blocks(key string) (list []*section, names []string) {
 func (s *section) list(key string) (values []string) {
 	entries, _ := s.take(key, true)
 	for _, e := range entries {
-		for _, v := range e.inner {
-			if v.block {
-				s.fail(v.line, "%s must contain values, not blocks", key)
+		for _, v := range e.Body {
+			if v.Section {
+				s.fail(v.Line, "%s must contain values, not blocks", key)
 			}
-			values = append(values, v.text)
+			values = append(values, v.Name)
 		}
 	}
 	return values
@@ -175,9 +149,9 @@ func (s *section) ignore(keys ...string) {
 // done complains of keys that nobody has asked for.
 func (s *section) done() {
 	for _, e := range s.entries {
-		key, _, _ := strings.Cut(e.text, "=")
-		if key = strings.TrimSpace(key); !s.allowed[key] {
-			s.fail(e.line, "unknown key %q in %s, want one of: %s", key, s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
+		key, _, _ := strings.Cut(e.Name, "=")
+		if key = strings.TrimSpace(key); !s.allowed[key] && !s.full() {
+			s.fail(e.Line, "unknown key %q in %s, want one of: %s", key, s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
 		}
 	}
 }

@@ -1,9 +1,12 @@
 package amf
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // MaxText bounds a configuration: it travels in one message.
@@ -108,12 +111,15 @@ const (
 
 // Parse reads a configuration. Errors begin with the number of the line.
 func Parse(text string) (*Model, error) {
-	root, err := lines(text)
+	body, err := braceconf.Parse(text, braceconf.AMF)
 	if err != nil {
 		return nil, err
 	}
+	if len(Normal(text)) > MaxText {
+		return nil, fmt.Errorf("1: the file is longer than %d bytes without comments and indentation", MaxText)
+	}
 	var problems []error
-	file := newSection(root, "the file", &problems)
+	file := newSection(braceconf.Statement{Body: body}, "the file", &problems)
 	m := &Model{}
 	clusters, names := file.blocks("safAmfCluster")
 	if len(clusters) != 1 {
@@ -168,6 +174,9 @@ func (m *Model) application(s *section, suffix string) {
 	}
 	items, itemNames := s.blocks("safSi")
 	for i, it := range items {
+		if s.full() {
+			return
+		}
 		g := 0
 		if by, line := it.text("saAmfSIProtectedbySG", ""); by != "" || len(groups) > 1 {
 			if g = slices.Index(names, by); g < 0 {
@@ -285,6 +294,9 @@ func (g *Group) item(s *section, name string, kinds []string) {
 	s.ignore("saAmfSIRank", "saAmfSINumCSIs", "saAmfSIPrefActiveAssignments", "saAmfSIPrefStandbyAssignments", "safRankedSu", "safDepend")
 	parts, names := s.blocks("safCsi")
 	for i, c := range parts {
+		if s.full() {
+			return
+		}
 		p := &Part{Name: "safCsi=" + names[i] + "," + name}
 		if len(p.Name) > maxName {
 			c.fail(c.line, "%s is longer than %d bytes", p.Name, maxName)
@@ -300,8 +312,8 @@ func (g *Group) item(s *section, name string, kinds []string) {
 		}
 		attributes, names := c.take("safCSIAttr", true)
 		for i, a := range attributes {
-			for _, v := range a.inner {
-				p.Attributes = append(p.Attributes, Attribute{names[i], v.text})
+			for _, v := range a.Body {
+				p.Attributes = append(p.Attributes, Attribute{names[i], v.Name})
 			}
 		}
 		c.ignore("saAmfCsiDependencies")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -282,8 +283,8 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if _, err := Parse(Normal(text)); err != nil {
-			t.Errorf("without comments: %v", err)
+		if again, err := Parse(Normal(text)); err != nil || len(again.Groups) != len(m.Groups) || !reflect.DeepEqual(again.Nodes, m.Nodes) {
+			t.Errorf("without comments: %+v, %v", again, err)
 		}
 		if s := New(nil); len(m.Nodes) > 0 && s.configure(text) != nil {
 			t.Error("it cannot be used")

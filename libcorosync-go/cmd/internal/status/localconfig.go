@@ -1,9 +1,10 @@
 package status
 
 import (
-	"os"
-	"regexp"
+	"fmt"
 	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 const configPath = "/etc/corosync/corosync.conf"
@@ -16,31 +17,32 @@ type localConfig struct {
 	nodes                      []*Node
 }
 
-var (
-	statement   = regexp.MustCompile(`(?m)^[ \t]*(\w+)[ \t]*:[ \t]*(.*?)[ \t\r]*$`)
-	nodeSection = regexp.MustCompile(`(?ms)^[ \t]*node[ \t:]*\{(.*?)^[ \t]*\}`)
-)
-
-func values(text string) map[string]string {
-	found := map[string]string{}
-	for _, m := range statement.FindAllStringSubmatch(text, -1) {
-		found[m[1]] = m[2]
+func readLocalConfig() localConfig {
+	text, err := braceconf.ReadFile(configPath)
+	c := localConfig{text: strings.ToValidUTF8(string(text), "?"), stateDir: "/var/lib/corosync", keyfile: "/etc/corosync/authkey"}
+	body, tooLong := braceconf.Parse(c.text, braceconf.Lenient) // a syntax error may be why no daemon runs
+	if c.err = err; tooLong != nil {
+		c.err = fmt.Errorf("%s:%w", configPath, tooLong)
 	}
-	return found
+	c.collect(body, &Node{})
+	return c
 }
 
-func readLocalConfig() localConfig {
-	text, err := os.ReadFile(configPath)
-	c := localConfig{text: strings.ToValidUTF8(string(text), "?"), err: err, stateDir: "/var/lib/corosync", keyfile: "/etc/corosync/authkey"}
-	keys := values(c.text)
-	for word, field := range map[string]*string{"state_dir": &c.stateDir, "logfile": &c.logfile, "keyfile": &c.keyfile} {
-		if keys[word] != "" {
-			*field = keys[word]
+// collect takes the keys from any section, because a damaged file may lack a brace. node receives those of a node.
+func (c *localConfig) collect(body []braceconf.Statement, node *Node) {
+	fields := map[string]*string{"state_dir": &c.stateDir, "logfile": &c.logfile, "keyfile": &c.keyfile, "name": &node.Name}
+	for _, s := range body {
+		switch {
+		case s.Section:
+			inner := &Node{}
+			if s.Name == "node" {
+				c.nodes = append(c.nodes, inner)
+			}
+			c.collect(s.Body, inner)
+		case s.Name == "nodeid":
+			node.ID = uint32(number(s.Value))
+		case s.Value != "" && fields[s.Name] != nil:
+			*fields[s.Name] = s.Value
 		}
 	}
-	for _, m := range nodeSection.FindAllStringSubmatch(c.text, -1) {
-		node := values(m[1])
-		c.nodes = append(c.nodes, &Node{ID: uint32(number(node["nodeid"])), Name: node["name"]})
-	}
-	return c
 }
