@@ -14,14 +14,14 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 )
 
-// tools has the names of TOOL_NAMES in the Makefile.
-var tools = map[string]func(){
-	"corosync-blackbox":   blackbox.Main,
-	"corosync-cfgtool":    cfgtool.Main,
-	"corosync-cmapctl":    cmapctl.Main,
-	"corosync-cpgtool":    cpgtool.Main,
-	"corosync-keygen":     keygen.Main,
-	"corosync-quorumtool": quorumtool.Main,
+// commands has the names of TOOL_NAMES in the Makefile.
+var commands = map[string]func(){
+	"blackbox":   blackbox.Main,
+	"cfgtool":    cfgtool.Main,
+	"cmapctl":    cmapctl.Main,
+	"cpgtool":    cpgtool.Main,
+	"keygen":     keygen.Main,
+	"quorumtool": quorumtool.Main,
 }
 
 // help has the layout that packaging/completion/corosync reads.
@@ -47,7 +47,7 @@ func main() {
 	switch name, args := selectTool(os.Args, strings.TrimSpace(string(comm))); {
 	case name != "":
 		os.Args = args
-		tools[name]()
+		commands[name]()
 	case len(args) == 2 && (args[1] == "--help" || args[1] == "-h"):
 		fmt.Print(help)
 	default:

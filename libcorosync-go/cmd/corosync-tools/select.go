@@ -19,12 +19,12 @@ const (
 func selectTool(argv []string, comm string) (string, []string) {
 	names := append(linkNames(argv[0]), comm)
 	for _, matches := range []func(name, tool string) bool{
-		func(name, tool string) bool { return name == tool || name == tool[:maxComm] },
-		func(name, tool string) bool { return strings.Contains(name, tool[len(prefix):]) },
+		func(name, tool string) bool { return name == prefix+tool || name == (prefix + tool)[:maxComm] },
+		strings.Contains,
 	} {
 		for _, name := range names {
 			var found []string
-			for tool := range tools {
+			for tool := range commands {
 				if matches(name, tool) {
 					found = append(found, tool)
 				}
@@ -35,8 +35,8 @@ func selectTool(argv []string, comm string) (string, []string) {
 		}
 	}
 	if len(argv) > 1 {
-		if tool := prefix + strings.TrimPrefix(argv[1], prefix); tools[tool] != nil {
-			return tool, slices.Concat([]string{tool}, argv[2:])
+		if tool := strings.TrimPrefix(argv[1], prefix); commands[tool] != nil {
+			return tool, slices.Concat([]string{prefix + tool}, argv[2:])
 		}
 	}
 	return "", argv

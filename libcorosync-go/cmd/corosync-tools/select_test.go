@@ -21,14 +21,14 @@ func TestSelectTool(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ line, comm, tool, args string }{
-		{"/opt/keygen/corosync-cfgtool keygen", "", "corosync-cfgtool", "keygen"},
-		{"corosync-cpgtool -e", "", "corosync-cpgtool", "-e"},
-		{"keys totem", "keys", "corosync-cmapctl", "totem"},
-		{"not-keygen", "not-keygen", "corosync-cmapctl", ""},
-		{"anything -s", "corosync-quorum", "corosync-quorumtool", "-s"},
-		{"./blackbox.old", "", "corosync-blackbox", ""},
-		{"corosync-tools keygen -k f", "corosync-tools", "corosync-keygen", "-k f"},
-		{"copy corosync-cfgtool -s", "copy", "corosync-cfgtool", "-s"},
+		{"/opt/keygen/corosync-cfgtool keygen", "", "cfgtool", "keygen"},
+		{"corosync-cpgtool -e", "", "cpgtool", "-e"},
+		{"keys totem", "keys", "cmapctl", "totem"},
+		{"not-keygen", "not-keygen", "cmapctl", ""},
+		{"anything -s", "corosync-quorum", "quorumtool", "-s"},
+		{"./blackbox.old", "", "blackbox", ""},
+		{"corosync-tools keygen -k f", "corosync-tools", "keygen", "-k f"},
+		{"copy corosync-cfgtool -s", "copy", "cfgtool", "-s"},
 		{"copy -s", "copy", "", "-s"},
 		{"cfgtool-or-keygen", "", "", ""},
 		{"loop", "", "", ""},
