@@ -12,7 +12,7 @@ import (
 )
 
 // Inherit returns the listener whose socket another process has opened.
-func Inherit(fd int) *Listener { return &Listener{fd: fd, guard: sock.NewGuard(fd)} }
+func Inherit(fd int) *Listener { return &Listener{sock: sock.Inherit(fd, "")} }
 
 // Held is a connection on its way from one server process to another, without its descriptors.
 type Held struct {
@@ -82,7 +82,7 @@ func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 	n := &h.Counters
 	c := &ServerConn{
 		l: l, fd: fds[0], files: slices.Clone(fds[1:]),
-		creds: h.Client, guard: l.guard.For(h.Client.UID), service: h.Service, write: h.Write,
+		creds: h.Client, guard: l.sock.Guard.For(h.Client.UID), service: h.Service, write: h.Write,
 		unnotified: h.Unnotified, wantWrite: h.WantWrite, held: h.Held, drained: h.Drained,
 		handled: n.Requests, responses: n.Responses, events: n.Events, sendRetries: n.SendRetries, holds: n.FlowControlChanges,
 	}
@@ -112,16 +112,16 @@ func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 // Pass describes a client that is ready, for the process that serves it ([Listener.Take]), and returns its socket. Given has to
 // follow, once the socket has been passed on.
 func (p *Pending) Pass() (hello []byte, fd int) {
-	for _, n := range []uint32{uint32(p.creds.PID), p.creds.UID, p.creds.GID} {
+	for _, n := range []uint32{uint32(p.sock.Creds.PID), p.sock.Creds.UID, p.sock.Creds.GID} {
 		hello = binary.NativeEndian.AppendUint32(hello, n)
 	}
-	return p.setup.append(hello), p.fd
+	return p.setup.append(hello), p.sock.Fd
 }
 
 // Given forgets a client that another process has now. The connection goes on.
 func (p *Pending) Given() {
-	unix.Close(p.fd) // the other process has it open, so this does not wait
-	p.fd = -1
+	unix.Close(p.sock.Fd) // the other process has it open, so this does not wait
+	p.sock.Fd = -1
 }
 
 // HelloSize is the length of what Pass returns, in bytes.
@@ -139,5 +139,6 @@ func (l *Listener) Take(hello []byte, fd int) (*Pending, error) {
 		return nil, err
 	}
 	number := func(at int) uint32 { return binary.NativeEndian.Uint32(hello[at:]) }
-	return &Pending{l: l, fd: fd, creds: Credentials{PID: int32(number(0)), UID: number(4), GID: number(8)}, known: true, setup: s, done: true}, nil
+	creds := Credentials{PID: int32(number(0)), UID: number(4), GID: number(8)}
+	return &Pending{l: l, sock: sock.Handshake{Fd: fd, Guard: l.sock.Guard, Creds: creds}, setup: s, done: true}, nil
 }

@@ -12,15 +12,10 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
 )
 
-// backlog is how many clients wait to be accepted. Where it is full libraries of others are told to try again, so it is eight
-// times libqb's, as far as net.core.somaxconn allows.
-const backlog = 1024
-
 // Listener is the door to all services.
 type Listener struct {
-	fd      int
+	sock    sock.Listener
 	waiters waiters
-	guard   sock.Guard
 	scratch []byte // requests are copied here before anybody looks at them; one loop, one copy
 }
 
@@ -31,66 +26,45 @@ func ListenAt(name string) (*Listener, error) {
 	if err != nil {
 		return nil, os.NewSyscallError("bind", err)
 	}
-	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
+	s, err := sock.Listen(addr, "")
 	if err != nil {
-		return nil, os.NewSyscallError("socket", err)
+		return nil, err
 	}
-	if err = sock.Bind(fd, addr); err == nil {
-		err = sock.SetPasscred(fd, 1)
-	}
-	guard := sock.NewGuard(fd)
-	if err == nil {
-		err = unix.Listen(fd, backlog)
-	}
-	if err != nil {
-		unix.Close(fd)
-		return nil, os.NewSyscallError("bind", err)
-	}
-	return &Listener{fd: fd, guard: guard}, nil
+	return &Listener{sock: s}, nil
 }
 
 // AllowRights lets clients pass descriptors as before Linux 6.16, for tests.
-func (l *Listener) AllowRights() { l.guard = sock.AllowRights(l.fd) }
+func (l *Listener) AllowRights() { l.sock.AllowRights() }
 
 // Fd is the descriptor to poll for reading; Accept when it is readable.
-func (l *Listener) Fd() int { return l.fd }
+func (l *Listener) Fd() int { return l.sock.Fd }
 
 // Accept takes one waiting client. Its setup request is read as its descriptor becomes readable. EAGAIN: none left. EMFILE,
 // ENFILE: out of descriptors, the client stays in the backlog.
 //
 // The protocol has no timeout. So the caller bounds the number of pending clients and their age.
 func (l *Listener) Accept() (*Pending, error) {
-	fd, err := l.guard.Accept(l.fd)
+	s, err := l.sock.Accept()
 	if err != nil {
 		return nil, err
 	}
-	return &Pending{l: l, fd: fd}, nil
+	return &Pending{l: l, sock: s}, nil
 }
 
 // Close stops listening. Connections go on.
-func (l *Listener) Close() error {
-	if l.fd < 0 {
-		return os.ErrClosed
-	}
-	err := l.guard.CloseListener(l.fd)
-	l.fd = -1
-	return err
-}
+func (l *Listener) Close() error { return l.sock.Close() }
 
 // Pending is a client that has connected and not yet been admitted.
 type Pending struct {
 	l     *Listener
-	fd    int
+	sock  sock.Handshake
 	buf   []byte
-	n     int
-	creds Credentials
-	known bool
 	setup setup
 	done  bool
 }
 
 // Fd is the descriptor to poll for reading until Read says ready.
-func (p *Pending) Fd() int { return p.fd }
+func (p *Pending) Fd() int { return p.sock.Fd }
 
 // Read goes on with the setup request. ready: it is complete, and Accept or Refuse must follow (stop polling before). An
 // error means that the peer left or speaks another protocol: Close it.
@@ -101,25 +75,9 @@ func (p *Pending) Read() (ready bool, err error) {
 	if p.buf == nil {
 		p.buf = make([]byte, setupBytes)
 	}
-	for p.n < setupBytes {
-		var creds Credentials
-		n, found, err := p.l.guard.RecvCreds(p.fd, p.buf[p.n:], &creds)
-		switch {
-		case err == unix.EINTR:
-			continue
-		case err == unix.EAGAIN:
-			return false, nil
-		case err != nil:
-			return false, err
-		case n == 0:
-			return false, unix.ENOTCONN
-		case !found, p.known && creds != p.creds:
-			return false, unix.EBADMSG // each piece has its sender, and they must be one
-		}
-		p.creds, p.known = creds, true
-		p.n += n
+	if complete, err := p.sock.Read(p.buf); !complete {
+		return false, err
 	}
-	sock.SetPasscred(p.fd, 0)
 	p.setup, err = parseSetup(p.buf)
 	p.buf = nil
 	if err != nil {
@@ -130,23 +88,18 @@ func (p *Pending) Read() (ready bool, err error) {
 }
 
 // Credentials of the client, once ready.
-func (p *Pending) Credentials() Credentials { return p.creds }
+func (p *Pending) Credentials() Credentials { return p.sock.Creds }
 
 // Service is the number of the service that the client asks for, once ready. It need not exist.
 func (p *Pending) Service() int { return int(p.setup.service) }
 
 // Close drops the client without an answer.
-func (p *Pending) Close() {
-	if p.fd >= 0 {
-		p.l.guard.Close(p.fd)
-		p.fd = -1
-	}
-}
+func (p *Pending) Close() { p.sock.Close() }
 
 // Refuse answers with an errno and drops the client, whose library then removes its files: EAGAIN try again, ENOSYS no such
 // service, EMFILE no resources, EACCES security.
 func (p *Pending) Refuse(errno syscall.Errno) {
-	if p.fd >= 0 {
+	if p.sock.Fd >= 0 {
 		e := cserr.Library
 		switch errno {
 		case unix.EAGAIN:
@@ -158,7 +111,7 @@ func (p *Pending) Refuse(errno syscall.Errno) {
 		case unix.EACCES:
 			e = cserr.Security
 		}
-		sock.Send(p.fd, appendAnswer(nil, e))
+		sock.Send(p.sock.Fd, appendAnswer(nil, e))
 	}
 	p.Close()
 }
@@ -166,7 +119,7 @@ func (p *Pending) Refuse(errno syscall.Errno) {
 // Accept admits the client: its files are mapped and unlinked, it gets the answer, and the connection is the caller's. On
 // failure the client has been refused and dropped. No request comes before ServerConn.Watch.
 func (p *Pending) Accept() (*ServerConn, error) {
-	if !p.done || p.fd < 0 {
+	if !p.done || p.sock.Fd < 0 {
 		return nil, os.ErrInvalid
 	}
 	c, err := p.l.newConn(p)
@@ -176,7 +129,7 @@ func (p *Pending) Accept() (*ServerConn, error) {
 		p.Refuse(errno)
 		return nil, err
 	}
-	p.fd = -1 // the connection's now
+	p.sock.Fd = -1 // the connection's now
 	return c, nil
 }
 

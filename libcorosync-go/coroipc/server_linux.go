@@ -51,15 +51,15 @@ var notification = func() (b [512]byte) {
 
 // newConn maps the client's files and answers. After an error only the socket is left.
 func (l *Listener) newConn(p *Pending) (_ *ServerConn, err error) {
-	c := &ServerConn{l: l, fd: p.fd, creds: p.creds, guard: l.guard.For(p.creds.UID), service: p.Service()}
+	c := &ServerConn{l: l, fd: p.sock.Fd, creds: p.sock.Creds, guard: l.sock.Guard.For(p.sock.Creds.UID), service: p.Service()}
 	defer func() {
 		if err != nil {
 			c.unmap()
 		}
 	}()
-	owners := []uint32{p.creds.UID}
+	owners := []uint32{p.sock.Creds.UID}
 	// Files belong to the effective user, credentials name the real one.
-	if peer, err := unix.GetsockoptUcred(p.fd, unix.SOL_SOCKET, unix.SO_PEERCRED); err == nil {
+	if peer, err := unix.GetsockoptUcred(p.sock.Fd, unix.SOL_SOCKET, unix.SO_PEERCRED); err == nil {
 		owners = append(owners, peer.Uid)
 	}
 	for i, path := range p.setup.paths {
@@ -81,7 +81,7 @@ func (l *Listener) newConn(p *Pending) (_ *ServerConn, err error) {
 		return nil, unix.EINVAL
 	}
 	msg := appendAnswer(nil, cserr.OK)
-	if n, errno := sock.Send(p.fd, msg); errno != 0 || n != len(msg) {
+	if n, errno := sock.Send(p.sock.Fd, msg); errno != 0 || n != len(msg) {
 		return nil, unix.ENOTCONN
 	}
 	return c, nil

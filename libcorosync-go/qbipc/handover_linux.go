@@ -18,7 +18,7 @@ func Inherit(service string, fd int) (*Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Listener{service: service, fd: fd, path: path, kind: typeSHM, guard: sock.NewGuard(fd)}, nil
+	return &Listener{service: service, sock: sock.Inherit(fd, path), kind: typeSHM}, nil
 }
 
 // Held is a connection on its way, without its descriptors.
@@ -70,7 +70,7 @@ func (l *Listener) Resume(h *Held, fds []int) (*ServerConn, error) {
 	}
 	n := &h.Counters
 	c := &ServerConn{
-		l: l, fd: fds[0], creds: h.Client, guard: l.guard.For(h.Client.UID), max: h.MaxMessage, dir: shm.Adopt(h.Dir, fds[1]),
+		l: l, fd: fds[0], creds: h.Client, guard: l.sock.Guard.For(h.Client.UID), max: h.MaxMessage, dir: shm.Adopt(h.Dir, fds[1]),
 		fc: h.FlowControl, debt: h.Debt, unnotified: h.Unnotified, wantWrite: h.WantWrite,
 		handled: n.Requests, responses: n.Responses, events: n.Events, sendRetries: n.SendRetries, fcChanges: n.FlowControlChanges,
 	}

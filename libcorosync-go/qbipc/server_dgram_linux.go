@@ -45,7 +45,7 @@ func (l *Listener) newDgramConn(c *ServerConn) (answer authResponse, err error) 
 	if d.event, err = newDgram(d.base+"-event-tx", c.max); err != nil {
 		return answer, err
 	}
-	if !l.guard {
+	if !l.sock.Guard {
 		sock.NewGuard(d.request)
 		sock.NewGuard(d.event)
 	}

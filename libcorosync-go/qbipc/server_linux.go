@@ -83,8 +83,8 @@ func (l *Listener) prepare(p *Pending) (_ *ServerConn, answer authResponse, err 
 	if want > MessageCap {
 		return nil, answer, os.NewSyscallError("handshake", unix.ENOSPC)
 	}
-	c := &ServerConn{l: l, fd: p.fd, creds: p.creds, guard: l.guard.For(p.creds.UID), max: int(want)}
-	if c.dir, err = shm.MakeDir(os.Getpid(), int(p.creds.PID), p.fd); err != nil {
+	c := &ServerConn{l: l, fd: p.sock.Fd, creds: p.sock.Creds, guard: l.sock.Guard.For(p.sock.Creds.UID), max: int(want)}
+	if c.dir, err = shm.MakeDir(os.Getpid(), int(p.sock.Creds.PID), p.sock.Fd); err != nil {
 		return nil, answer, err
 	}
 	if l.kind == typeSocket {
@@ -96,7 +96,7 @@ func (l *Listener) prepare(p *Pending) (_ *ServerConn, answer authResponse, err 
 		c.release()
 		return nil, answer, err
 	}
-	answer.maxMessage, answer.connection = want, uint64(p.fd)+1
+	answer.maxMessage, answer.connection = want, uint64(p.sock.Fd)+1
 	return c, answer, nil
 }
 
@@ -477,7 +477,7 @@ func (c *ServerConn) Disconnect() {
 			c.wakeClient()
 		}
 		if c.dg != nil {
-			c.dg.close(c.l.guard)
+			c.dg.close(c.l.sock.Guard)
 		}
 	}
 }
@@ -503,7 +503,7 @@ func (c *ServerConn) release() {
 	}
 	names := make([]string, 0, 2*len(c.files))
 	if c.dg != nil {
-		c.dg.close(c.l.guard)
+		c.dg.close(c.l.sock.Guard)
 		names = append(names, c.dg.controlFile)
 	}
 	for i := range c.files {
