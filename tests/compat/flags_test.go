@@ -40,8 +40,12 @@ var (
 
 func getoptFlags(p program) []string {
 	var flags []string
-	for d, call := range p.calls("/tool.Env).Options", "/corosync.getopt") {
-		for _, short := range shortOption.FindAllString(d.text(call.Args[0])+d.text(call.Args[1]), -1) {
+	for d, call := range p.calls("/tool.Env).Options", "/corosync.getopt", "/getopt.New") {
+		var spec string
+		for _, arg := range call.Args {
+			spec += d.text(arg)
+		}
+		for _, short := range shortOption.FindAllString(spec, -1) {
 			flags = append(flags, option(short[:1], len(short) > 1))
 		}
 	}
