@@ -1,14 +1,20 @@
 package main
 
-import "github.com/corosync-go/corosync/daemon/internal/server"
+import (
+	"github.com/corosync-go/corosync/daemon/internal/server"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
+)
 
 // The names that getopt gives to what is not a short option. -h is an invalid option, as in upstream.
 const (
 	helpOption = iota
 	convertOption
 	confdbOption
-	operand
 )
+
+var longOptions = []getopt.Long{
+	{Name: "help", Short: helpOption}, {Name: "convert", Short: convertOption}, {Name: "serve-confdb", Short: confdbOption},
+}
 
 const help = `Usage: corosync [OPTION]...
   or:  corosync --convert [-c FILE] [[NAME=]ADDRESS[,ADDRESS]...]...

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/server"
 	"github.com/corosync-go/corosync/daemon/internal/stwguard"
 	"github.com/corosync-go/corosync/daemon/internal/upgrade"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 // commit is set by the linker where the source has no repository beside it.
@@ -51,14 +51,14 @@ func main() {
 
 // run carries out the command line and returns the exit code.
 func run(argv []string, stdout, stderr io.Writer) int {
-	var complaint strings.Builder
-	opts, ok := getopt(argv[0], "c:l:ftv", argv[1:], &complaint)
+	options := getopt.New(argv[0], argv[1:], "c:l:ftv", nil, false, stderr)
+	options.Added = longOptions
 	args := []string{argv[0]}
-	var operands []string
-	for _, o := range opts {
-		switch o.name {
-		case operand:
-			operands = append(operands, o.value)
+	for o, ok := options.Next(); ok; o, ok = options.Next() {
+		switch o {
+		case getopt.Unknown:
+			fmt.Fprint(stderr, usage)
+			return server.ExitUsage
 		case convertOption:
 			args = append(args, "--convert")
 		case confdbOption:
@@ -70,24 +70,20 @@ func run(argv []string, stdout, stderr io.Writer) int {
 			server.ShowVersion(stdout)
 			return server.ExitOK
 		case 'c':
-			if len(o.value) > pathMax {
+			if len(options.Arg) > pathMax {
 				fmt.Fprintln(stderr, "Config file path too long.")
 				return server.ExitUsage
 			}
-			args = append(args, "-c="+o.value)
+			args = append(args, "-c="+options.Arg)
 		case 'l':
-			if len(o.value) > pathMax {
+			if len(options.Arg) > pathMax {
 				fmt.Fprintln(stderr, "PID lock file path too long.")
 				return server.ExitUsage
 			}
-			args = append(args, "-l="+o.value)
+			args = append(args, "-l="+options.Arg)
 		default:
-			args = append(args, "-"+string(o.name))
+			args = append(args, "-"+string(o))
 		}
-	}
-	if !ok {
-		fmt.Fprint(stderr, complaint.String()+usage)
-		return server.ExitUsage
 	}
 	code := server.ExitOK
 	app := &cli.App{
@@ -108,7 +104,7 @@ func run(argv []string, stdout, stderr io.Writer) int {
 		},
 		Action: func(c *cli.Context) error {
 			if c.Bool("convert") {
-				code = server.Convert(c.String("c"), operands, stdout, stderr)
+				code = server.Convert(c.String("c"), options.Operands(), stdout, stderr)
 				return nil
 			}
 			if c.Bool("serve-confdb") {

@@ -7,9 +7,9 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cfg"
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 const usage = `corosync-cfgtool [[-i <interface ip>] [-b] -s] [-R] [-L] [-k nodeid] [-a nodeid] [-h] [-H]

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 const usage = `

@@ -6,10 +6,10 @@ import (
 	"path"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cfg"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 const usage = `%s [-d delimiter] [-e] [-n] [-h]

@@ -8,8 +8,8 @@ import (
 	"os"
 	"path"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 const (

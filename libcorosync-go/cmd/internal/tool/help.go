@@ -1,6 +1,6 @@
 package tool
 
-import "github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
+import "github.com/corosync-go/corosync/libcorosync-go/getopt"
 
 // Help is what the parser returns for [HelpOption].
 const Help = Output + 1

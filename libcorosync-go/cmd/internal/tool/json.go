@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"unicode/utf8"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/getopt"
+	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
 // Output is what the parser returns for an option of [OutputOptions].

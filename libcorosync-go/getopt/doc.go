@@ -6,4 +6,6 @@
 //   - its error messages
 //
 // It does not know what options mean. A Parser is used by one goroutine, and does no I/O but write the messages.
+//
+// It is a low-level package that the daemon and the tools share.
 package getopt
