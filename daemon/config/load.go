@@ -122,6 +122,7 @@ type loader struct {
 	element string
 
 	listed   nodeCounter
+	tooMany  bool                 // nodes; the rest of the file is not stored
 	accounts map[[2]string]uint32 // by "uid" or "gid", and name
 }
 
@@ -148,6 +149,9 @@ func (l *loader) fail(line int, format string, args ...any) {
 
 // set stores a value and remembers its line.
 func (l *loader) set(line int, key string, v icmap.Value) {
+	if l.tooMany {
+		return
+	}
 	if err := l.m.Set(key, v); err != nil {
 		code := "CS_ERR_INVALID_PARAM"
 		switch err {
@@ -160,7 +164,7 @@ func (l *loader) set(line int, key string, v icmap.Value) {
 		return
 	}
 	l.origin[key] = Pos{l.file, line}
-	if l.listed.overflows(key) {
+	if l.tooMany = l.listed.overflows(key); l.tooMany {
 		l.fail(line, "too many nodes; the limit is %d", maxNodes)
 	}
 }
