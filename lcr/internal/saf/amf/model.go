@@ -52,6 +52,8 @@ type Unit struct {
 	Name       string
 	Node       string
 	Components []*Component
+
+	takers map[string]int // the first component for each type of work
 }
 
 // Component is a program, by its full name.
@@ -227,6 +229,12 @@ func (m *Model) unit(s *section, name, path string) *Unit {
 	for i, c := range components {
 		u.Components = append(u.Components, c.component("safComp="+names[i]+","+name, path))
 	}
+	u.takers = map[string]int{}
+	for i, c := range slices.Backward(u.Components) {
+		for _, kind := range c.Types {
+			u.takers[kind] = i
+		}
+	}
 	if len(components) == 0 {
 		s.fail(s.line, "%s needs a safComp", s.name)
 	}
@@ -328,5 +336,8 @@ func (g *Group) item(s *section, name string, kinds []string) {
 
 // takes is the place of the component that does work of a kind.
 func (u *Unit) takes(kind string) int {
-	return slices.IndexFunc(u.Components, func(c *Component) bool { return slices.Contains(c.Types, kind) })
+	if i, ok := u.takers[kind]; ok {
+		return i
+	}
+	return -1
 }
