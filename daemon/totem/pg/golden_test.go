@@ -153,10 +153,7 @@ func TestGoldenFramesRebuilt(t *testing.T) {
 
 // Every frame of every capture adds up and delivers only messages of known groups with the size that they say.
 func TestGoldenCaptures(t *testing.T) {
-	files := pcaptest.Vectors(t, "../../..")
-	if files == nil {
-		t.Skip("no captures beside the project")
-	}
+	files := pcaptest.Captures(t)
 	for _, file := range files {
 		packets, err := pcaptest.Read(file)
 		if err != nil {

@@ -112,15 +112,12 @@ func TestGoldenFrames(t *testing.T) {
 }
 
 func TestGoldenCaptures(t *testing.T) {
-	files := pcaptest.Vectors(t, "../../..")
-	if files == nil {
-		t.Skip("no captures beside the project")
-	}
+	files := pcaptest.Captures(t)
 	n := 0
 	for _, file := range files {
 		packets, err := pcaptest.Read(file)
-		if err != nil {
-			t.Fatal(err)
+		if err != nil || len(packets) == 0 {
+			t.Fatalf("%s has %d packets: %v", file, len(packets), err)
 		}
 		for _, p := range packets {
 			checkGolden(t, filepath.Base(file), p.Payload)

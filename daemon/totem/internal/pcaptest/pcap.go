@@ -3,13 +3,16 @@ package pcaptest
 import (
 	"bufio"
 	"bytes"
+	"compress/gzip"
+	"embed"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -31,9 +34,20 @@ const (
 	protocolUDP = 17
 )
 
-// Read returns the UDP datagrams of a capture file.
+//go:embed testdata/*.pcap.gz
+var captures embed.FS
+
+// Read returns the UDP datagrams of one of the [Captures].
 func Read(path string) ([]Packet, error) {
-	b, err := os.ReadFile(path)
+	packed, err := captures.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	b, err := io.ReadAll(r)
 	if err != nil {
 		return nil, err
 	}
@@ -113,11 +127,10 @@ func udp(b []byte, parts map[fragmentKey][]byte) (Packet, bool) {
 	}, true
 }
 
-// Vectors returns the paths of the captures udp*.pcap that lie beside the project, whose root is given relative to the
-// package under test. It returns nil if there are none on this machine.
-func Vectors(t testing.TB, root string) []string {
+// Captures returns the paths of the embedded captures, which testdata/README.md describes.
+func Captures(t testing.TB) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, "..", "shared", "vectors", "udp*.pcap"))
+	files, err := fs.Glob(captures, "testdata/*")
 	if err != nil {
 		t.Fatal(err)
 	}
