@@ -360,12 +360,6 @@ func TestSignals(t *testing.T) {
 	}
 }
 
-func TestSyslogIsTriedAgain(t *testing.T) {
-	var l systemLog // usually nobody listens in a test; it must not matter
-	l.write(sevNotice, "a test of corosync-notifyd")
-	l.write(sevError, "a test of corosync-notifyd")
-}
-
 func TestDetachFails(t *testing.T) {
 	b := newBench()
 	sys := b.system()

@@ -62,11 +62,14 @@ func detach() (parent bool, err error) {
 
 // systemLog writes to /dev/log. Where nobody listens, messages are lost, and
 // the next one tries again.
-type systemLog struct{ w *syslog.Writer }
+type systemLog struct {
+	network, address string // empty for the socket of the host
+	w                *syslog.Writer
+}
 
 func (l *systemLog) write(severity int, text string) {
 	if l.w == nil {
-		w, err := syslog.New(syslog.LOG_DAEMON|syslog.LOG_INFO, "notifyd")
+		w, err := syslog.Dial(l.network, l.address, syslog.LOG_DAEMON|syslog.LOG_INFO, "notifyd")
 		if err != nil {
 			return
 		}
