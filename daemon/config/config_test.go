@@ -305,7 +305,7 @@ func TestReadLogging(t *testing.T) {
 func TestExample(t *testing.T) {
 	b, err := os.ReadFile("../../corosync.conf.example")
 	if errors.Is(err, os.ErrNotExist) {
-		t.Skip("no example beside the module")
+		t.Fatal(err)
 	}
 	m := icmap.New()
 	if _, err := Parse("corosync.conf.example", b, &fakeEnv{}, m); err != nil {

@@ -106,9 +106,7 @@ func messages(s string) []string {
 
 // Files that are right in form, and with which no daemon would start. The C daemon's -t passes them all.
 func TestConfigTestStarts(t *testing.T) {
-	if st, err := os.Stat("/var/lib/corosync"); err != nil || !st.IsDir() {
-		t.Skip("needs the state directory /var/lib/corosync")
-	}
+	t.Setenv("STATE_DIRECTORY", t.TempDir())
 	const text = "totem {\nversion: 2\n}\nnodelist {\nnode {\nring0_addr: 127.0.0.1\nnodeid: 1\n}\n}\n" +
 		"logging {\nto_syslog: no\nto_stderr: no\n}\n"
 	for more, reason := range map[string]string{
@@ -131,9 +129,7 @@ func TestConfigTestStarts(t *testing.T) {
 
 // The environment chooses the reader of the configuration, as in 1.x.
 func TestInterfaces(t *testing.T) {
-	if st, err := os.Stat("/var/lib/corosync"); err != nil || !st.IsDir() {
-		t.Skip("needs the state directory /var/lib/corosync")
-	}
+	t.Setenv("STATE_DIRECTORY", t.TempDir())
 	file := filepath.Join(t.TempDir(), "cluster.conf")
 	const text = "<cluster name='a' config_version='1'>\n<clusternodes>\n<clusternode name='127.0.0.1' nodeid='1'/>\n</clusternodes>\n" +
 		"<logging to_syslog='no' to_stderr='no'/>\n</cluster>\n"
@@ -166,11 +162,9 @@ func TestInterfaces(t *testing.T) {
 func TestExampleFile(t *testing.T) {
 	b, err := os.ReadFile("../../../corosync.conf.example")
 	if err != nil {
-		t.Skip("no example in this tree")
+		t.Fatal(err)
 	}
-	if st, err := os.Stat("/var/lib/corosync"); err != nil || !st.IsDir() {
-		t.Skip("needs the state directory /var/lib/corosync")
-	}
+	t.Setenv("STATE_DIRECTORY", t.TempDir())
 	key := filepath.Join(t.TempDir(), "authkey")
 	if err := os.WriteFile(key, make([]byte, 256), 0o600); err != nil {
 		t.Fatal(err)
@@ -185,11 +179,15 @@ func TestExampleFile(t *testing.T) {
 	if _, stderr, code := program(t, "-t", "-c", path); code != 0 {
 		t.Errorf("%d %s", code, stderr)
 	}
-	if reference, err := exec.LookPath("corosync"); err == nil {
+	t.Run("upstream", func(t *testing.T) {
+		reference, err := exec.LookPath("corosync")
+		if err != nil {
+			t.Skip("needs Debian's corosync 3.1.7")
+		}
 		if _, stderr, code := execute(t, os.Environ(), reference, "-t", "-c", path); code != 0 {
 			t.Errorf("C daemon: %d %s", code, stderr)
 		}
-	}
+	})
 }
 
 // The life of a daemon in the background: the starting process waits until it
