@@ -74,7 +74,10 @@ func openDatabase(path string, timeout time.Duration) (db *bolt.DB, err error) {
 	info, statErr := os.Stat(path)
 	created := statErr != nil || info.Size() == 0
 	err = guard(func() error {
-		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: timeout, FreelistType: bolt.FreelistMapType})
+		open := func(path string, flags int, mode os.FileMode) (*os.File, error) {
+			return openVerified(path, flags, mode, timeout)
+		}
+		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: timeout, FreelistType: bolt.FreelistMapType, OpenFile: open})
 		return err
 	})
 	var errno syscall.Errno
@@ -92,10 +95,45 @@ func openDatabase(path string, timeout time.Duration) (db *bolt.DB, err error) {
 	return db, err
 }
 
+// openVerified takes the lock that bbolt would take, so that the pages do not change while they are verified.
+func openVerified(path string, flags int, mode os.FileMode, timeout time.Duration) (*os.File, error) {
+	f, err := os.OpenFile(path, flags, mode)
+	if err != nil {
+		return nil, err
+	}
+	if err = lock(f, timeout); err == nil {
+		err = verifyPages(f)
+	}
+	if err != nil {
+		_ = f.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+func lock(f *os.File, timeout time.Duration) error {
+	const interval = 50 * time.Millisecond
+	for deadline := time.Now().Add(timeout); ; time.Sleep(interval) {
+		if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != syscall.EWOULDBLOCK {
+			return err
+		}
+		if time.Until(deadline) < interval {
+			return bolterrors.ErrTimeout
+		}
+	}
+}
+
+// renameDamaged keeps a database and its journal under other names.
+func renameDamaged(path string) error {
+	// The journal goes first: once the name of the database is free, another process may create both.
+	_ = os.Rename(journalPath(path), journalPath(path)+".damaged") // it may have none
+	return os.Rename(path, path+".damaged")
+}
+
 // discard renames a damaged file, so that it can be examined.
 func (d *Dir) discard(path string, cause error, consequence string) error {
 	d.warn("%s: %v. It is renamed to %s.damaged, and %s", path, cause, filepath.Base(path), consequence)
-	return errors.Join(os.Rename(path, path+".damaged"), syncDir(d.path))
+	return errors.Join(renameDamaged(path), syncDir(d.path))
 }
 
 // seal appends the checksum of a key and its value.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -103,11 +104,25 @@ func (j *journal) write(database string, f frame) error {
 }
 
 // read returns the frames that follow the sequence number, and advances to their end.
-func (j *journal) read(database string) (frames []frame, err error) {
-	data, err := os.ReadFile(journalPath(database))
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) != journalSize {
-		return nil, fmt.Errorf("%w: its journal is missing or truncated", errDamaged)
+func (j *journal) read(database string) ([]frame, error) {
+	f, err := os.Open(journalPath(database))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%w: its journal is missing", errDamaged)
+	} else if err != nil {
+		return nil, err
 	}
+	defer func() { _ = f.Close() }()
+	data := make([]byte, journalSize+1)
+	if n, err := f.ReadAt(data, 0); err != nil && err != io.EOF {
+		return nil, err
+	} else if n != journalSize {
+		return nil, fmt.Errorf("%w: its journal does not have %d bytes", errDamaged, journalSize)
+	}
+	return j.parse(data[:journalSize])
+}
+
+// parse is read for whole blocks in memory.
+func (j *journal) parse(data []byte) (frames []frame, _ error) {
 	for at := 0; at < len(data); at += blockSize {
 		b := data[at:]
 		size, sequence := uint64(binary.LittleEndian.Uint32(b[4:]))+frameHeader, binary.LittleEndian.Uint64(b[8:])
@@ -121,5 +136,5 @@ func (j *journal) read(database string) (frames []frame, err error) {
 		frames = append(frames, frame{[2]uint64{binary.LittleEndian.Uint64(b[16:]), binary.LittleEndian.Uint64(b[24:])}, b[frameHeader:size:size]})
 		j.offset, j.sequence = at+blocks(int(size)), sequence
 	}
-	return frames, err
+	return frames, nil
 }

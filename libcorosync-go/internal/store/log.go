@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -174,7 +173,7 @@ func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
 		l.mu.Unlock()
 		if err := guard(func() error { return l.write(queue, recency) }); err != nil {
 			if errors.Is(err, errDamaged) {
-				err = errors.Join(err, os.Rename(l.path, l.path+".damaged"))
+				err = errors.Join(err, renameDamaged(l.path))
 			}
 			return fmt.Errorf("writing %s: %w", l.path, err)
 		}

@@ -89,6 +89,9 @@ func (d *Dir) openSlot(path string) (*Log, error) {
 				if err := getHead(tx, &l.head); err != nil {
 					return err
 				}
+				if len(l.head.Batches) == 0 {
+					return fmt.Errorf("%w: its head lists no generation", errDamaged)
+				}
 				if err := l.readJournal(); err != nil {
 					return err
 				}

@@ -210,6 +210,19 @@ func TestJournalDamage(t *testing.T) {
 	}
 }
 
+func TestOversizedJournalIsKept(t *testing.T) {
+	const size = 16 << 30
+	f := newFixture(t)
+	l, _ := f.open()
+	f.commit(l, "a")
+	check(t, os.Truncate(journalPath(l.path), size))
+	l, _ = f.open()
+	f.commit(l, "b")
+	if info, err := os.Stat(journalPath(l.path) + ".damaged"); err != nil || info.Size() != size || len(f.warnings) != 1 {
+		t.Errorf("%v, warnings %q", err, f.warnings)
+	}
+}
+
 // The two processes of a replacement have a file each, and the later history survives.
 func TestTwoProcesses(t *testing.T) {
 	f := newFixture(t)
