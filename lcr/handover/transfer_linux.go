@@ -58,7 +58,7 @@ func (s *Socket) sendHeader(state *State) error {
 
 // ReceiveState waits for a state and opens it. The caller owns [State.Files]. After an error, no received descriptor remains open.
 func (s *Socket) ReceiveState() (state *State, err error) {
-	data, count, err := s.receiveHeader()
+	data, size, count, err := s.receiveHeader()
 	if err != nil {
 		return nil, err
 	}
@@ -78,36 +78,47 @@ func (s *Socket) ReceiveState() (state *State, err error) {
 		}
 	}
 	if s.stream {
-		if _, err := io.ReadFull(bytesOf{s}, data); err != nil {
+		if data, err = s.receiveBytes(size); err != nil {
 			return nil, err
 		}
 	}
 	return Open(data, files)
 }
 
-// receiveHeader returns the bytes of the state, or on a stream a buffer for them, and the number of descriptors that follow.
-func (s *Socket) receiveHeader() (data []byte, count int, err error) {
+// receiveBytes allocates in proportion to the bytes that have arrived, because the announced size may be wrong.
+func (s *Socket) receiveBytes(size int) (data []byte, err error) {
+	const initial, growth = 64 << 10, 7
+	for len(data) < size && err == nil {
+		have := len(data)
+		data = append(data, make([]byte, min(size-have, max(initial, growth*have)))...)
+		_, err = io.ReadFull(bytesOf{s}, data[have:])
+	}
+	return data, err
+}
+
+// receiveHeader returns the bytes of the state, or on a stream their number, and the number of descriptors that follow.
+func (s *Socket) receiveHeader() (data []byte, size, count int, err error) {
 	if s.stream {
 		var header [streamHeaderSize]byte
 		if _, err := io.ReadFull(bytesOf{s}, header[:]); err != nil {
-			return nil, 0, err
+			return nil, 0, 0, err
 		}
 		size, count := binary.LittleEndian.Uint64(header[:]), binary.LittleEndian.Uint64(header[8:])
 		if size > math.MaxInt || count > math.MaxInt {
-			return nil, 0, ErrUnexpected
+			return nil, 0, 0, ErrUnexpected
 		}
-		return make([]byte, size), int(count), nil
+		return nil, int(size), int(count), nil
 	}
 	kind, text, fds, err := s.receive()
 	if err != nil {
-		return nil, 0, err
+		return nil, 0, 0, err
 	}
 	if count, err = strconv.Atoi(text); err != nil || kind != kindState || len(fds) != 1 {
 		closeAll(fds)
-		return nil, 0, ErrUnexpected
+		return nil, 0, 0, ErrUnexpected
 	}
 	file := os.NewFile(uintptr(fds[0]), "handover")
 	defer func() { _ = file.Close() }()
 	data, err = io.ReadAll(io.NewSectionReader(file, 0, math.MaxInt64)) // the file offset is the sender's, at the end
-	return data, count, err
+	return data, 0, count, err
 }
