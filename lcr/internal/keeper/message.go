@@ -33,20 +33,25 @@ func (m message) send(socket int) error {
 
 // receive does not wait. It returns EAGAIN if there is no message, and EPIPE at the end of the stream.
 func receive(socket int) (message, error) {
-	var data [messageSize]byte
+	var data [messageSize + 1]byte // a longer packet must not pass as its prefix
 	control := make([]byte, unix.CmsgSpace(4))
 	n, controlSize, _, _, err := unix.Recvmsg(socket, data[:], control, unix.MSG_DONTWAIT|unix.MSG_CMSG_CLOEXEC)
 	if err != nil {
 		return message{}, err
 	}
-	if n != messageSize {
-		return message{}, unix.EPIPE
+	var fds []int
+	if list, _ := unix.ParseSocketControlMessage(control[:controlSize]); len(list) == 1 {
+		fds, _ = unix.ParseUnixRights(&list[0])
 	}
 	m := message{data[0], int64(binary.NativeEndian.Uint64(data[1:])), -1}
-	if list, _ := unix.ParseSocketControlMessage(control[:controlSize]); len(list) == 1 {
-		if fds, _ := unix.ParseUnixRights(&list[0]); len(fds) == 1 {
-			m.fd = fds[0]
-		}
+	if n == messageSize && len(fds) == 1 {
+		m.fd, fds = fds[0], nil
+	}
+	for _, fd := range fds {
+		_ = unix.Close(fd)
+	}
+	if n != messageSize {
+		return message{}, unix.EPIPE
 	}
 	return m, nil
 }
