@@ -74,7 +74,7 @@ func (n *Node) inspector() transport.Inspector {
 // startDiagnosis reads the files before the first ring forms.
 func (n *Node) startDiagnosis() {
 	if d, dir := n.env.Diagnosis, n.config.System.StateDir; d != nil {
-		n.attach(incident.Load(dir, d.Marker), mute.Load(dir))
+		n.attach(incident.Load(dir, d.Marker), mute.Load(dir, n.log))
 		n.diagnosis.recorder.Start()
 	}
 }
@@ -88,7 +88,7 @@ func (n *Node) resumeDiagnosis() {
 	var history *incident.Loaded
 	var mutes []byte
 	n.env.Turns.Next(func() {
-		n.env.Offload(func() { history, mutes = incident.Load(dir, d.Marker), mute.Load(dir) }, func() {
+		n.env.Offload(func() { history, mutes = incident.Load(dir, d.Marker), mute.Load(dir, n.log) }, func() {
 			n.attach(history, mutes)
 			n.diagnosis.recorder.Resume(n.router.Ring(), n.router.Members())
 			n.diagnosis.recorder.Quorum(n.router.Quorum().Quorate)

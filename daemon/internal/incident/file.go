@@ -10,6 +10,12 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
+// The limits of what is loaded. maxLines is eight times the history.
+const (
+	maxFileSize = 16 << 20
+	maxLines    = 4096
+)
+
 // header is the first line of the file; docs/incidents.md describes the format.
 type header struct {
 	Version int    `json:"version"`
@@ -32,7 +38,10 @@ func Load(dir, marker string) *Loaded {
 	l := &Loaded{path: filepath.Join(dir, ipcmsg.IncidentFile), run: run{Boot: identifyBoot(marker)}}
 	lines, err := statefile.Read(l.path)
 	if err == nil && len(lines) > 0 {
-		err = l.decode(lines)
+		err = l.decode(lines[:min(len(lines), maxLines)])
+	}
+	if info, statErr := os.Stat(l.path); len(lines) > maxLines || statErr == nil && info.Size() > maxFileSize {
+		err = fmt.Errorf("it exceeds %d MiB or %d lines", maxFileSize>>20, maxLines)
 	}
 	if err != nil {
 		aside := l.path + ".unreadable"

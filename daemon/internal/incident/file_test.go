@@ -88,6 +88,18 @@ func TestUnreadableFileIsKept(t *testing.T) {
 	}
 }
 
+func TestOversizedFileIsKept(t *testing.T) {
+	const head = "{\"version\":1}\n"
+	for _, text := range []string{head + strings.Repeat("{}\n", 2*maxLines), head + strings.Repeat("\n", maxFileSize) + "{}"} {
+		dir := t.TempDir()
+		write(t, dir, []byte(text))
+		l := Load(dir, "")
+		if kept, err := os.ReadFile(l.path + ".unreadable"); l.problem == nil || len(l.history.records) >= maxLines || string(kept) != text {
+			t.Errorf("%d bytes: %v, %d records; kept %d bytes: %v", len(text), l.problem, len(l.history.records), len(kept), err)
+		}
+	}
+}
+
 func TestEndOfThePreviousRun(t *testing.T) {
 	for want, end := range map[string]func(r *Recorder, marker string){
 		ipcmsg.CauseDaemonCrash: func(*Recorder, string) {},

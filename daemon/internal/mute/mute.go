@@ -3,6 +3,7 @@ package mute
 import (
 	"encoding/json"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,12 +11,15 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/statefile"
+	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 const (
 	fileName = "mutes"
 	version  = 1
+	// maxFileSize is ten times a full table with the longest keys.
+	maxFileSize = 1 << 20
 	// memory is how long an ended mute is remembered, so that a node that was away does not bring it back.
 	memory = 30 * 24 * time.Hour
 	retry  = 100 * time.Millisecond
@@ -50,9 +54,15 @@ type Table struct {
 	retrying bool
 }
 
-// Load returns the stored mutes of a state directory for [New]. It blocks.
-func Load(dir string) []byte {
-	if lines, _ := statefile.Read(filepath.Join(dir, fileName)); len(lines) > 0 { // without them, checks are merely not muted
+// Load returns the stored mutes of a state directory for [New]. It blocks. An oversized file is kept under another name.
+func Load(dir string, log logsys.Logger) []byte {
+	path := filepath.Join(dir, fileName)
+	if info, err := os.Stat(path); err == nil && info.Size() > maxFileSize {
+		log.Warningf("Cannot read %s: it exceeds %d MiB, and is renamed to %s.unreadable", path, maxFileSize>>20, fileName)
+		_ = os.Rename(path, path+".unreadable") // if this fails, so does replacing it
+		return nil
+	}
+	if lines, _ := statefile.Read(path); len(lines) > 0 { // without them, checks are merely not muted
 		return lines[0]
 	}
 	return nil
@@ -73,7 +83,9 @@ func New(env Env, dir string, stored []byte) *Table {
 func (t *Table) keyChanged(_ icmap.Event, key string, _, _ icmap.Value) {
 	name := strings.TrimPrefix(key, ipcmsg.MutePrefix)
 	until, _ := t.env.DB.GetUint64(key)
-	if old := t.entries[name]; until != old.Until && t.put(name, entry{until, max(t.env.Wall().UnixMilli(), old.Changed+1)}) {
+	old := t.entries[name]
+	later := max(old.Changed, old.Changed+1) // saturates; an unmute wins a tie
+	if until != old.Until && t.put(name, entry{until, max(t.env.Wall().UnixMilli(), later)}) {
 		t.file.Changed()
 		t.Share()
 	}

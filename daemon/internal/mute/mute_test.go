@@ -1,12 +1,15 @@
 package mute
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/statefile"
+	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -37,5 +40,19 @@ func TestLaterChangeWins(t *testing.T) {
 	away.Receive(present.encode())
 	if present.env.DB.Has(key) || away.env.DB.Has(key) {
 		t.Errorf("still muted: %s, %s", present.encode(), away.encode())
+	}
+}
+
+func TestOversizedFileIsKept(t *testing.T) {
+	for size, want := range map[int]int{maxFileSize: maxFileSize, maxFileSize + 1: 0} {
+		dir := t.TempDir()
+		path := filepath.Join(dir, fileName)
+		if err := os.WriteFile(path, make([]byte, size), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		loaded := Load(dir, logsys.Discard())
+		if kept, _ := os.ReadFile(path + ".unreadable"); len(loaded) != want || len(kept) != size-want {
+			t.Errorf("of %d bytes, %d are loaded and %d set aside", size, len(loaded), len(kept))
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -167,7 +168,13 @@ func TestRun(t *testing.T) {
 func FuzzPrint(f *testing.F) {
 	f.Add(dump(64, 60, true, entry(12, 5, "main", true, []byte("%d %s %5.2f%%\x00abcdabcdabcd"))))
 	f.Add(dump(16, 0, false))
-	f.Fuzz(func(t *testing.T, b []byte) { printed(t, b) })
+	f.Fuzz(func(t *testing.T, b []byte) {
+		var out strings.Builder
+		err := print(&out, bytes.NewReader(b), time.UTC)
+		if (err == nil) != strings.HasPrefix(out.String(), "Ringbuffer:") || out.Len() > len(b)*(longestField+400) {
+			t.Errorf("%d bytes from %d: %v", out.Len(), len(b), err)
+		}
+	})
 }
 
 func FuzzExpand(f *testing.F) {
@@ -189,5 +196,20 @@ func TestLateFile(t *testing.T) {
 	}
 	if r := d.Run(late, "corosync-blackbox", ""); strings.Contains(r.Stderr, "No such file") {
 		t.Errorf("%+v", r)
+	}
+}
+
+func TestHugeFileIsNotRead(t *testing.T) {
+	f, err := os.Create(filepath.Join(t.TempDir(), "fdata"))
+	if err == nil {
+		defer f.Close()
+		err = f.Truncate(largestFile + 1)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = load(f)
+	if read, _ := f.Seek(0, io.SeekCurrent); err != errTooLarge || read != 0 {
+		t.Errorf("%v after %d bytes", err, read)
 	}
 }

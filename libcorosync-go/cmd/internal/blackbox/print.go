@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math/bits"
 	"strings"
 	"time"
@@ -38,13 +39,20 @@ type ring struct {
 	precise     bool
 }
 
+var errTooLarge = fmt.Errorf("not a blackbox file: larger than %d bytes", largestFile)
+
 func load(r io.Reader) (*ring, error) {
+	if f, ok := r.(fs.File); ok {
+		if info, err := f.Stat(); err == nil && info.Size() > largestFile {
+			return nil, errTooLarge
+		}
+	}
 	b, err := io.ReadAll(io.LimitReader(r, largestFile+1))
 	if err != nil {
 		return nil, err
 	}
 	if len(b) > largestFile {
-		return nil, fmt.Errorf("not a blackbox file: larger than %d bytes", largestFile)
+		return nil, errTooLarge
 	}
 	ne := binary.NativeEndian
 	word := func(i int) uint32 { return ne.Uint32(b[4*i:]) }

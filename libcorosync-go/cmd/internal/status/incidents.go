@@ -56,20 +56,36 @@ func (r *runner) allIncidents(ctx context.Context) (list []view.Incident, c *Clu
 	return list, nil, nil
 }
 
+// The limits of the history's file exceed all that a daemon writes.
+const (
+	maxIncidentBytes = 256 << 20
+	maxIncidentLines = 4096
+)
+
 func readIncidents(path string) ([]view.Incident, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
-	lines := bufio.NewScanner(f)
+	if info, err := f.Stat(); err == nil && info.Size() > maxIncidentBytes {
+		return nil, fmt.Errorf("%s exceeds %d MiB", path, maxIncidentBytes>>20)
+	}
+	return parseIncidents(path, f)
+}
+
+func parseIncidents(path string, file io.Reader) ([]view.Incident, error) {
+	lines := bufio.NewScanner(file)
 	lines.Buffer(nil, 1<<20)
 	var header struct{ Version int }
 	if lines.Scan() && json.Unmarshal(lines.Bytes(), &header) == nil && header.Version != ipcmsg.IncidentVersion {
 		return nil, fmt.Errorf("%s has version %d, but this release reads version %d", path, header.Version, ipcmsg.IncidentVersion)
 	}
 	list := []view.Incident{}
-	for lines.Scan() {
+	for n := 2; lines.Scan(); n++ {
+		if n > maxIncidentLines {
+			return nil, fmt.Errorf("%s exceeds %d lines", path, maxIncidentLines)
+		}
 		var x view.Incident
 		if json.Unmarshal(lines.Bytes(), &x) == nil { // the daemon reports damaged lines
 			list = append(list, x)
