@@ -242,13 +242,30 @@ func TestPrefixes(t *testing.T) {
 	}
 }
 
+// elements counts those of all slices in a value.
+func elements(v reflect.Value) (n int) {
+	switch v.Kind() {
+	case reflect.Slice:
+		for i := range v.Len() {
+			n += 1 + elements(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			n += elements(v.Field(i))
+		}
+	}
+	return n
+}
+
 func TestHostileCounts(t *testing.T) {
 	for _, m := range messages() {
 		for off := RequestHeaderSize; off+4 <= len(m.bytes) && off < 400; off += 4 {
 			for _, v := range []uint32{0xffffffff, 0x7fffffff, 0x80000000, 0x15555556, 385, 257, 129} {
 				b := bytes.Clone(m.bytes)
 				binary.NativeEndian.PutUint32(b[off:], v)
-				m.parse(b) // must return
+				if got, err := m.parse(b); err == nil && elements(reflect.ValueOf(got)) > len(b) {
+					t.Errorf("%s with %#x at %d has more elements than bytes", m.name, v, off)
+				}
 			}
 		}
 	}
@@ -318,7 +335,7 @@ func TestHotPathDoesNotAllocate(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	list := messages()
+	list := append(messages(), fuzzOnly()...)
 	for i, m := range list {
 		f.Add(i, m.bytes)
 	}
@@ -337,6 +354,8 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%s: %v after %+v", m.name, err, v)
 		}
-		_ = again
+		if first, second := a.Append(nil), again.(appender).Append(nil); !bytes.Equal(first, second) {
+			t.Errorf("%s: %x is written again as %x", m.name, first, second)
+		}
 	})
 }

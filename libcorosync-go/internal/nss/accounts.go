@@ -40,8 +40,8 @@ func (s *System) id(ctx context.Context, database, name string, fromFile func() 
 			return id, fileErr
 		}
 		out, err := s.getent(ctx, database, name)
-		if fields := strings.Split(out, ":"); len(fields) > 3 {
-			return fields[2], nil
+		if id, ok := parseID(out); ok {
+			return id, nil
 		}
 		if fileErr != nil {
 			return "", errors.Join(fileErr, err)
@@ -56,4 +56,12 @@ func (s *System) id(ctx context.Context, database, name string, fromFile func() 
 		return 0, fmt.Errorf("%s entry of %s: %w", database, name, err)
 	}
 	return uint32(id), nil
+}
+
+// parseID returns the third field of a passwd or group entry.
+func parseID(out string) (id string, ok bool) {
+	if fields := strings.SplitN(out, ":", 4); len(fields) == 4 {
+		return fields[2], true
+	}
+	return "", false
 }

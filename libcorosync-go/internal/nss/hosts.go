@@ -35,9 +35,7 @@ func (s *System) LookupAddr(ctx context.Context, addr string) ([]string, error) 
 		return r.LookupAddr(ctx, addr)
 	}, func(ctx context.Context) ([]string, error) {
 		out, err := s.getent(ctx, "hosts", addr)
-		line, _, _ := strings.Cut(out, "\n")
-		_, names, _ := strings.Cut(line, " ")
-		return strings.Fields(names), err
+		return parseNames(out), err
 	})
 }
 
@@ -102,4 +100,11 @@ func parseAddrs(out, network string) (list []netip.Addr) {
 		}
 	}
 	return list
+}
+
+// parseNames returns the names that follow the address in the first line.
+func parseNames(out string) []string {
+	line, _, _ := strings.Cut(out, "\n")
+	_, names, _ := strings.Cut(line, " ")
+	return strings.Fields(names)
 }

@@ -36,7 +36,12 @@ type sources struct {
 
 func (s *System) sources(database string) sources {
 	text, _ := os.ReadFile(s.conf) // without the file, the default applies
-	for line := range strings.Lines(string(text)) {
+	return parseSwitch(string(text), database)
+}
+
+// parseSwitch returns the sources of a database in the text of nsswitch.conf.
+func parseSwitch(text, database string) sources {
+	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, "#")
 		if name, list, _ := strings.Cut(line, ":"); strings.TrimSpace(name) == database {
 			return parseSources(list)
