@@ -51,10 +51,14 @@ func (e *entry) append(b []byte) []byte {
 
 func readEntry(in *reader) entry {
 	head, by := in.u64(), in.u64()
-	return entry{
+	e := entry{
 		kind: kind(head), direct: head>>8&1 != 0, protocol: int(head >> 16 & 0xff), by: Member{uint32(by >> 32), uint32(by)},
 		client: Client{uint32(in.u64()), in.u64()}, number: in.u64(), change: in.bytes(),
 	}
+	// A snapshot stores one node for a client and its member.
+	allClients := e.kind == kindGone && e.client == Client{}
+	in.bad = in.bad || !e.kind.isEvent() || e.client.Node != e.by.Node && !allClients
+	return e
 }
 
 func (m *Machine) log(record []byte) {
