@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -101,8 +102,19 @@ func Program(t testing.TB, pkg string, flags ...string) string {
 	return path
 }
 
+// oneExecutable matches the tools that are installed as links to corosync-tools.
+var oneExecutable = regexp.MustCompile(`^libcorosync-go/cmd/corosync-(blackbox|cfgtool|cmapctl|cpgtool|keygen|quorumtool)$`)
+
 // EarlyProgram is [Program] for TestMain. The tests that use the result must call [DependOnSources].
 func EarlyProgram(pkg string, flags ...string) (string, error) {
+	if oneExecutable.MatchString(pkg) {
+		tools, err := EarlyProgram("libcorosync-go/cmd/corosync-tools", flags...)
+		if err != nil {
+			return "", err
+		}
+		dir, err := build("ln", tools, Out+"/"+filepath.Base(pkg))
+		return filepath.Join(dir, filepath.Base(pkg)), err
+	}
 	dir, err := build(slices.Concat([]string{"go", "build", "-ldflags=-w", "-o", Out + "/"}, flags, []string{"./" + pkg})...)
 	return filepath.Join(dir, filepath.Base(pkg)), err
 }
