@@ -249,9 +249,9 @@ func initializer(p program) bool {
 	return strings.HasSuffix(p.name, "_initialize") && p.lib != "sam" && p.lib != "corosync_common"
 }
 
-// options is the usual configuration, with a short token: what is tested is no protocol.
+// options is the usual configuration, with a long token: a new ring after a pause would add events to the transcripts.
 func (sd side) options() netns.Options {
-	return netns.Options{Daemon: sd.daemon, TokenMS: 500, Tail: sd.tail}
+	return netns.Options{Daemon: sd.daemon, TokenMS: 10000, Tail: sd.tail}
 }
 
 // device is a configuration with a quorum device. Nobody looks after it, but a

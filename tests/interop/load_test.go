@@ -15,8 +15,7 @@ import (
 // back, and judges all groups.
 func TestFullLoad(t *testing.T) {
 	t.Parallel()
-	each(t, []mix{"c", "g", "cg", "gcc"}, func(t *testing.T, m mix) {
-		netns.SkipControl(t, m.daemons(t, 3)...)
+	each(t, inLong([]mix{"g", "gcc"}, "c", "cg"), func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
 		loads := []netns.Load{
@@ -58,7 +57,7 @@ func TestFullLoad(t *testing.T) {
 // order of messages.
 func TestComingAndGoing(t *testing.T) {
 	t.Parallel()
-	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g", "cg"}, "c"), func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
 		c.RecordAll(netns.Load{Rate: 500, Size: "64:2000"})
@@ -83,8 +82,7 @@ func TestComingAndGoing(t *testing.T) {
 func TestLoss(t *testing.T) {
 	t.Parallel()
 	netns.Need(t, "nft")
-	each(t, []mix{"c", "g", "cgg", "gcc"}, func(t *testing.T, m mix) {
-		netns.SkipControl(t, m.daemons(t, 3)...)
+	each(t, inLong([]mix{"g", "gcc"}, "c", "cgg"), func(t *testing.T, m mix) {
 		t.Parallel()
 		// The loss must not cost so many tokens in a row that the ring breaks.
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3), TokenMS: 3000,
@@ -113,7 +111,7 @@ func TestLoss(t *testing.T) {
 func TestOneWay(t *testing.T) {
 	t.Parallel()
 	netns.Need(t, "nft")
-	each(t, []mix{"c", "g", "cg", "gc"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g", "cg", "gc"}, "c"), func(t *testing.T, m mix) {
 		t.Parallel()
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)

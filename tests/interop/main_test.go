@@ -72,3 +72,8 @@ var (
 	ourLibraries = flag.Bool("libraries", false, "run upstream's test programs with our client libraries")
 	update       = flag.Bool("update", false, "rewrite the golden files")
 )
+
+// inLong adds further mixes in the long tier.
+func inLong(always []mix, more ...mix) []mix {
+	return harness.Pick(harness.Long, always, append(more, always...))
+}

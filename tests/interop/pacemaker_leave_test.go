@@ -32,8 +32,7 @@ func TestPacemakerLeaves(t *testing.T) {
 		t.Skip("skip: pacemaker needs the users root and hacluster, here is only one")
 	}
 	harness.Require(t, "/usr/lib/ocf/resource.d/pacemaker/Dummy")
-	each(t, []mix{"c", "g", "cg", "gc"}, func(t *testing.T, m mix) {
-		netns.SkipControl(t, m.daemons(t, 3)...)
+	each(t, inLong([]mix{"g", "cg"}, "c", "gc"), func(t *testing.T, m mix) {
 		t.Parallel()
 		p := pacemaker{netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)}), t, ""}
 		all := []int{1, 2, 3}

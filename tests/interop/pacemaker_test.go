@@ -22,7 +22,7 @@ func TestPacemaker(t *testing.T) {
 	needPacemaker(t)
 	netns.Need(t, "crm_attribute", "crm_standby")
 	// Of three: cg is two C and one of ours, gc the other way round.
-	for nodes, mixes := range map[int][]mix{3: {"c", "g", "cg", "gc"}, 5: {"g", "cg"}} {
+	for nodes, mixes := range map[int][]mix{3: inLong([]mix{"gc"}, "c", "g", "cg"), 5: {"g", "cg"}} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
 			if nodes > 3 {
 				harness.Require(t, harness.Long)
@@ -36,7 +36,7 @@ func TestPacemaker(t *testing.T) {
 	}
 	t.Run("libraries", func(t *testing.T) {
 		dir := netns.BuildLibraries(t)
-		each(t, []mix{"g", "c"}, func(t *testing.T, m mix) {
+		each(t, inLong([]mix{"g"}, "c"), func(t *testing.T, m mix) {
 			t.Parallel()
 			pacemakerScenario(t, 3, m, dir)
 		})

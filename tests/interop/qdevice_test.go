@@ -33,7 +33,7 @@ const deviceText = `	device {
 func TestQdevice(t *testing.T) {
 	t.Parallel()
 	netns.Need(t, "corosync-qdevice", "corosync-qnetd")
-	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g", "cg"}, "c"), func(t *testing.T, m mix) {
 		t.Parallel()
 		opt := netns.Options{Nodes: 3, Listed: 2, Daemons: m.daemons(t, 3)}
 		opt.QuorumText = fmt.Sprintf(deviceText, "10.77.0.3")

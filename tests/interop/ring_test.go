@@ -18,7 +18,7 @@ import (
 // judges the recorded histories.
 func TestMixedRing(t *testing.T) {
 	t.Parallel()
-	mixes := []mix{"c", "ccg", "gcc", "cgg", "ggc", "gcg", "cgc"}
+	mixes := inLong([]mix{"gcc", "cgg"}, "c", "ccg", "ggc", "gcg", "cgc")
 	each(t, mixes, func(t *testing.T, m mix) {
 		netns.SkipControl(t, m.daemons(t, 3)...)
 		t.Parallel()
@@ -72,7 +72,7 @@ func TestRollingUpgrade(t *testing.T) {
 		"c": netns.CDaemon,
 		"g": func() netns.Daemon { return netns.GoDaemon(t) },
 	}
-	for _, path := range []string{"cc", "cgc", "gcg"} {
+	for _, path := range harness.Pick(harness.Long, []string{"cgc"}, []string{"cc", "cgc", "gcg"}) {
 		t.Run(path, func(t *testing.T) {
 			c := netns.New(t, netns.Options{Nodes: 3, Daemon: kinds[path[:1]]()})
 			c.UpAndFormed(formTimeout)
@@ -114,8 +114,7 @@ func TestManyNodes(t *testing.T) {
 			if nodes > 16 {
 				harness.Require(t, harness.Long)
 			}
-			each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
-				netns.SkipControl(t, m.daemons(t, nodes)...)
+			each(t, inLong([]mix{"cg"}, "c", "g"), func(t *testing.T, m mix) {
 				c := netns.New(t, netns.Options{Nodes: nodes, Daemons: m.daemons(t, nodes), TokenMS: 3000,
 					// With the default coefficient a crash would take a minute to see.
 					Totem: []netns.KV{{Key: "token_coefficient", Value: "0"}}})

@@ -22,7 +22,7 @@ import (
 // sees everything, in order, or is told that it is disconnected.
 func TestSlowClient(t *testing.T) {
 	t.Parallel()
-	each(t, []mix{"c", "g", "cg"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g", "cg"}, "c"), func(t *testing.T, m mix) {
 		t.Parallel()
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
@@ -45,7 +45,7 @@ func TestSlowClient(t *testing.T) {
 func TestManyConnections(t *testing.T) {
 	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "corosync-cmapctl", "corosync-cfgtool", "corosync-cpgtool")
-	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g"}, "c"), func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})
 		c.UpAndFormed(formTimeout)
 		n := c.Node(1)
@@ -96,7 +96,7 @@ func TestManyConnections(t *testing.T) {
 // comes after it expects a daemon that answers.
 func TestReadiness(t *testing.T) {
 	t.Parallel()
-	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g"}, "c"), func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 1, Daemons: m.daemons(t, 1)})
 		n := c.Node(1)
 		// The node's log directory is one of the few that both sides see.
@@ -134,7 +134,7 @@ func TestNotifyd(t *testing.T) {
 	t.Parallel()
 	netns.Need(t, "corosync-notifyd", "stdbuf")
 	outputs := map[mix][]string{}
-	each(t, []mix{"c", "g"}, func(t *testing.T, m mix) {
+	each(t, inLong([]mix{"g"}, "c"), func(t *testing.T, m mix) {
 		c := netns.New(t, netns.Options{Nodes: 3, Daemons: m.daemons(t, 3)})
 		c.UpAndFormed(formTimeout)
 		p := c.Node(1).Spawn("notifyd", "stdbuf", "-oL", "corosync-notifyd", "-f", "-o")

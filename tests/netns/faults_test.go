@@ -15,22 +15,15 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // eachRing runs f with three nodes of one kind and of both.
 func eachRing(t *testing.T, f func(t *testing.T, daemons []Daemon)) {
-	for _, mix := range []string{"ccc", "ggg", "cgc", "gcg"} {
+	for _, mix := range harness.Pick(harness.Long, []string{"ggg", "cgc"}, []string{"ccc", "ggg", "cgc", "gcg"}) {
 		t.Run(mix, func(t *testing.T) {
 			Need(t, "corosync-quorumtool", "corosync-cfgtool", "corosync-cmapctl")
-			var ds []Daemon
-			for _, k := range mix {
-				if k == 'c' {
-					ds = append(ds, CDaemon())
-				} else {
-					ds = append(ds, GoDaemon(t))
-				}
-			}
-			f(t, ds)
+			f(t, ringOf(t, mix))
 		})
 	}
 }
@@ -393,7 +386,7 @@ func TestMisnumberedNode(t *testing.T) {
 // Three nodes under load through all faults, judged by what the group saw.
 func TestHistories(t *testing.T) {
 	t.Parallel()
-	for _, tr := range []string{UDPU, UDP, Knet} {
+	for _, tr := range harness.Pick(harness.Long, []string{UDP, Knet}, []string{UDPU, UDP, Knet}) {
 		t.Run(tr, func(t *testing.T) {
 			t.Parallel()
 			eachDaemon(t, func(t *testing.T, d Daemon) {

@@ -16,7 +16,7 @@ mount -t tmpfs none /proc/sys; ln -s "$real"/* /proc/sys; rm -f /proc/sys/crypto
 mkdir /proc/sys/crypto; echo 1 >/proc/sys/crypto/fips_enabled; exec "$@"`, "-"}
 
 func fipsOptions(daemons ...Daemon) Options {
-	return Options{Nodes: len(daemons), Daemons: daemons, Transport: Knet, Totem: []KV{
+	return Options{Nodes: len(daemons), Daemons: daemons, Transport: Knet, TokenMS: 10000, Totem: []KV{
 		{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 256)},
 	}}
 }

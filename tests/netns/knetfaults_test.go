@@ -22,7 +22,7 @@ import (
 func TestKnetFaults(t *testing.T) {
 	t.Parallel()
 	Need(t, "corosync-quorumtool", "corosync-cfgtool", "nft")
-	rings := []string{"cgg", "gcc"}
+	rings := []string{"cgg"}
 	if harness.Has(harness.Long) {
 		rings = []string{"ccc", "ccg", "cgc", "gcc", "cgg", "gcg", "ggc", "ggg"}
 	}

@@ -85,7 +85,7 @@ func nextRelease(t *testing.T) string {
 	dir := t.TempDir()
 	harness.Run(t, "bash", "-ec", `cd ../..; git ls-files -coz --exclude-standard | tar c --null --ignore-failed-read -T - | tar x -C "$0"
 export SOURCE_DATE_EPOCH=$(date +%s) COMMIT=next
-cd "$0"; git init -q; nice packaging/packages deb; packaging/packages repo`, dir)
+cd "$0"; git init -q; packaging/packages deb; packaging/packages repo`, dir)
 	return dir + "/dist/apt"
 }
 

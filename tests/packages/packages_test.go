@@ -35,7 +35,7 @@ var repository = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 	for _, what := range []string{"deb", "repo"} {
-		if out, err := exec.Command("nice", "-n", "19", top+"/packaging/packages", what).CombinedOutput(); err != nil {
+		if out, err := exec.Command(top+"/packaging/packages", what).CombinedOutput(); err != nil {
 			return string(out), err
 		}
 	}

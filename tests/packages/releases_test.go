@@ -26,7 +26,7 @@ func releasePackages(t *testing.T, commit string) string {
 	// The recipe takes its version and its list of files from git, so it needs a clone.
 	harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
 unset ARCH COMMIT GPG_KEY MAKEFLAGS SOURCE_DATE_EPOCH
-nice make package; rm -rf "$2.new"; mv dist "$2.new"; mv "$2.new" "$2"`, t.TempDir(), commit, dist)
+make package; rm -rf "$2.new"; mv dist "$2.new"; mv "$2.new" "$2"`, t.TempDir(), commit, dist)
 	return dist
 }
 

@@ -25,7 +25,7 @@ func rpmSystem(t *testing.T) *system {
 	ourRepo := *dist + "/dnf"
 	if *dist == "" {
 		for _, what := range []string{"rpm", "repo"} {
-			harness.Run(t, "nice", "-n", "19", top+"/packaging/packages", what)
+			harness.Run(t, top+"/packaging/packages", what)
 		}
 		ourRepo = top + "/dist/dnf"
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // sharesPerCPU is above one because a cluster mostly waits for its timeouts.
-const sharesPerCPU = 6
+const sharesPerCPU = 4
 
 // admitted has the names of the running tests that hold a share.
 var admitted sync.Map
@@ -43,7 +43,13 @@ func Admit(t testing.TB) {
 }
 
 func takeShare(dir string, shares int) (release func(), err error) {
-	for ; ; time.Sleep(100 * time.Millisecond) {
+	// Only the first in the queue looks for a share, or a test with many short cases would keep the others out.
+	leave, err := lock(dir+"/queue", unix.LOCK_EX)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	for ; ; time.Sleep(10 * time.Millisecond) {
 		for i := range shares {
 			if release, err = lock(fmt.Sprintf("%s/share-%d", dir, i), unix.LOCK_EX|unix.LOCK_NB); !errors.Is(err, unix.EWOULDBLOCK) {
 				return release, err
