@@ -22,7 +22,8 @@ func FuzzIncidentFile(f *testing.F) {
 		c := &Cluster{width: int(width), Incidents: list}
 		c.incidentsText(&out, list)
 		c.incidentsTable(&out)
-		if text := out.String(); strings.Count(text, "incident") < len(list) || strings.ContainsAny(text, "\a\b\r\x1b\u009b") {
+		text := strings.NewReplacer("\n", "", " ", "").Replace(out.String()) // a narrow terminal splits words
+		if strings.Count(text, "incident") < len(list) || strings.ContainsAny(text, "\a\b\r\x1b\u009b") {
 			t.Errorf("%d incidents are printed as %q", len(list), text)
 		}
 	})
