@@ -153,9 +153,18 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 		c.Reply(tryAgain)
 		return qbipc.Stop
 	}
+	// A throttle starts before the response. Otherwise the next fragment could overtake the flow control word, and its sender
+	// would wait for a response instead of being refused.
+	before := c.throttle
+	if metered {
+		c.throttle.multicast(c.server.cfg.Loop.Now(), len(req), &c.out, c.server.cfg.MaxQueueBytes)
+		c.updateFlow()
+	}
 	c.unanswered++
 	switch c.server.cfg.Router.Request(c.e.s, c, req) {
 	case service.Later:
+		c.throttle = before // the request will be shown again
+		c.updateFlow()
 		c.later = true
 		return qbipc.Leave
 	case service.Invalid:
@@ -165,10 +174,6 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 	case service.Overload:
 		c.overload++
 		return qbipc.Stop
-	}
-	if metered {
-		c.throttle.multicast(c.server.cfg.Loop.Now(), len(req), &c.out, c.server.cfg.MaxQueueBytes)
-		c.updateFlow()
 	}
 	return qbipc.Next
 }

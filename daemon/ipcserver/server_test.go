@@ -28,11 +28,12 @@ const maxMessage = 64 << 10
 // world is a server on a running loop with a router and an engine of its own. Fields of the router and the engine are
 // read and written on the loop only, see do.
 type world struct {
-	t      testing.TB
-	loop   *loop.Loop
-	server *Server
-	svc    *service.Loaded
-	done   chan struct{}
+	clientWord int32 // of the last request, before its response
+	t          testing.TB
+	loop       *loop.Loop
+	server     *Server
+	svc        *service.Loaded
+	done       chan struct{}
 
 	ready  bool
 	word   int32
@@ -116,6 +117,7 @@ func (w *world) LibInit(c service.Conn) error {
 
 // Request: function 0 echoes, 1 sends as many events as its value, 2 has no answer and may be held, 3 closes.
 func (w *world) Request(_ *service.Loaded, c service.Conn, req []byte) service.Verdict {
+	w.clientWord = c.(*conn).word
 	v := binary.NativeEndian.Uint32(req[4:])
 	switch binary.NativeEndian.Uint32(req) {
 	case 0:
@@ -389,7 +391,7 @@ func TestThrottle(t *testing.T) {
 		w.server.cfg.MaxQueueBytes = w.server.queuedBytes()
 	})
 	call(t, c, 0, 2)
-	w.eventually("throttled", func() bool { return w.server.conns[0].word == service.FlowOffBulk })
+	w.eventually("throttled before the response", func() bool { return w.clientWord == service.FlowOffBulk })
 	for i := range n {
 		if _, err := c.Event(context.Background(), 5*time.Second); err != nil {
 			t.Fatalf("event %d: %v", i, err)
