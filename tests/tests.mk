@@ -46,7 +46,7 @@ test-vm: ## GFS2, OCFS2, sbd, the watchdog, durable checkpoints and other archit
 # The cluster tests run the daemon as a separate, uninstrumented process, and a simulated cluster has one goroutine.
 # So for tests/ a sample that covers the harnesses' own goroutines is enough.
 race: modules ## the race detector on the packages that use goroutines (needs gcc)
-	CGO_ENABLED=1 $(call run,,-race -short -p 4 $(call packages,$(GOROUTINES),daemon lcr libcorosync-go))
+	CGO_ENABLED=1 $(call run,,-race -p 4 $(call packages,$(GOROUTINES),daemon lcr libcorosync-go))
 	CGO_ENABLED=1 SEEDS=10 $(call run,cluster,-race -run '^TestSim$$|^TestThreeNodes$$/go' ./tests/sim ./tests/netns)
 
 netns: ## real daemons in network namespaces (root or user namespaces)
@@ -77,6 +77,7 @@ fuzz: ## each fuzz target for FUZZTIME (default 10s)
 	    $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p || exit 1; \
 	  done; done
 
+sim: SEEDS := $(or $(SEEDS),2000)
 sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -tags system -v -run 'TestSim$$' ./tests/sim
 

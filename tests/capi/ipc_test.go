@@ -5,7 +5,6 @@ package capi
 import (
 	"encoding/binary"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -97,11 +97,8 @@ func TestShmWithoutFallocate(t *testing.T) {
 					t.Errorf("over %s: %v\n%s", p, err, out)
 				}
 			}
-			if _, err := exec.LookPath("corosync-cpgtool"); err == nil { // with Debian's libraries
-				if out, err := n.Try("corosync-cpgtool"); err != nil {
-					t.Errorf("corosync-cpgtool: %v\n%s", err, out)
-				}
-			}
+			harness.Require(t, "corosync-cpgtool") // with Debian's libraries
+			n.Exec("corosync-cpgtool")
 		})
 	}
 }

@@ -4,7 +4,6 @@ package capi
 
 import (
 	"debug/elf"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -12,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // nodes are the version nodes; libcorosync_common has none.
@@ -142,11 +143,8 @@ func TestLoader(t *testing.T) {
 		"/usr/lib/pacemaker/pacemaker-based", "/usr/lib/pacemaker/pacemaker-controld", "/usr/lib/pacemaker/pacemaker-fenced",
 		"/usr/lib/pacemaker/pacemaker-attrd", "/usr/sbin/crm_node",
 	}
-	checked := 0
+	harness.Require(t, names...)
 	for _, name := range names {
-		if _, err := os.Stat(name); err != nil {
-			continue
-		}
 		// The loader resolves everything, and says on standard error what it misses.
 		cmd := exec.Command(name)
 		cmd.Env = append(os.Environ(), "LD_LIBRARY_PATH="+ours, "LD_TRACE_LOADED_OBJECTS=1", "LD_WARN=yes", "LD_BIND_NOW=yes")
@@ -163,10 +161,5 @@ func TestLoader(t *testing.T) {
 				t.Errorf("%s loads %s", name, path)
 			}
 		}
-		checked++
 	}
-	if checked == 0 {
-		t.Skip("skip: none of the programs is installed")
-	}
-	t.Log(fmt.Sprint(checked, " programs"))
 }

@@ -47,7 +47,7 @@ func TestUnitTestsOnBigEndian(t *testing.T) {
 			g := <-idle
 			defer func() { idle <- g }()
 			// The copy stays: QEMU 7.2 may run stale translations if the page of one program is reused for another.
-			if out, ok := g.try(t, fmt.Sprintf("cp /binaries/%s /; cd /source/%s; /%[1]s -test.short -test.timeout=220s -test.skip='%[3]s'", name, pkg, notInGuest)); !ok {
+			if out, ok := g.try(t, fmt.Sprintf("cp /binaries/%s /; cd /source/%s; /%[1]s -test.timeout=220s -test.skip='%[3]s'", name, pkg, notInGuest)); !ok {
 				t.Error(out)
 			}
 		})

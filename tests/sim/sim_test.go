@@ -42,7 +42,7 @@ func TestSim(t *testing.T) {
 		replay(t, p)
 		return
 	}
-	first, seeds := seed.Range(t, 1, harness.Pick[uint64](harness.System, 100, 2000))
+	first, seeds := seed.Range(t, 1, harness.Pick[uint64](harness.System, 100, 1000))
 	runSeeds(t, first, seeds, mode)
 }
 
