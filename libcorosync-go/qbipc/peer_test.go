@@ -17,7 +17,7 @@ import (
 func TestMain(m *testing.M) {
 	code := m.Run()
 	if peerDir != "" {
-		os.RemoveAll(peerDir)
+		_ = os.RemoveAll(peerDir)
 	}
 	os.Exit(code)
 }
@@ -38,7 +38,7 @@ func qbpeer(t testing.TB) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	os.Setenv("QBIPC_PEER", path)
+	_ = os.Setenv("QBIPC_PEER", path)
 	return path
 }
 
@@ -82,11 +82,11 @@ func startPeer(t testing.TB, transport string) (service string, cmd *exec.Cmd) {
 
 // kill ends a server and removes what it could not.
 func kill(cmd *exec.Cmd) {
-	cmd.Process.Kill()
-	cmd.Wait()
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
 	left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/qb-%d-*", cmd.Process.Pid))
 	for _, dir := range left {
-		os.RemoveAll(dir)
+		_ = os.RemoveAll(dir)
 	}
 }
 

@@ -18,7 +18,7 @@ func exported(t *testing.T, path string) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }()
 	syms, err := f.DynamicSymbols()
 	if err != nil {
 		t.Fatalf("%s: %v", path, err)
@@ -52,7 +52,7 @@ func checkSoname(t *testing.T, path string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }()
 	if name, err := f.DynString(elf.DT_SONAME); err != nil || !slices.Equal(name, []string{filepath.Base(path)}) {
 		t.Errorf("%s: soname %v %v", path, name, err)
 	}

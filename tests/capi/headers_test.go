@@ -100,6 +100,7 @@ func TestHeaderFiles(t *testing.T) {
 
 // TestHeadersCompile: each header alone, in C and in C++, without a warning.
 func TestHeadersCompile(t *testing.T) {
+	harness.Require(t, "g++")
 	headers, err := filepath.Glob(ourHeaders() + "/*/*.h")
 	if err != nil || len(headers) < len(headerNames)+len(headers1x)+len(saForum)+1 {
 		t.Errorf("headers %v, %v", headers, err)
@@ -107,9 +108,7 @@ func TestHeadersCompile(t *testing.T) {
 	for _, h := range headers {
 		src := "#include <" + filepath.Base(filepath.Dir(h)) + "/" + filepath.Base(h) + ">\n"
 		gcc(t, ourHeaders(), src, "-fsyntax-only", "-std=gnu99", "-Wall", "-Wextra", "-Wstrict-prototypes", "-Werror")
-		if _, err := exec.LookPath("g++"); err == nil {
-			gcc(t, ourHeaders(), src, "-x", "c++", "-fsyntax-only", "-Wall", "-Werror")
-		}
+		gcc(t, ourHeaders(), src, "-x", "c++", "-fsyntax-only", "-Wall", "-Werror")
 	}
 }
 

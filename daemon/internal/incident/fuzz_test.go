@@ -53,7 +53,7 @@ func FuzzFenceResult(f *testing.F) {
 		}
 		r := start(&Loaded{})
 		want := len(r.records)
-		if r.Fenced(result) && r.Fenced(result) {
+		if first, second := r.Fenced(result), r.Fenced(result); first && second {
 			want++
 		}
 		text := strings.Join(r.records[len(r.records)-1].Evidence, "")

@@ -26,7 +26,7 @@ func TestPromtool(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer f.Close()
+			defer func() { _ = f.Close() }()
 			cmd.Stdin = f
 		}
 		out, err := cmd.CombinedOutput()
