@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -77,6 +78,7 @@ func compare(t *testing.T, s faults.Scenario, rounds int, logs string) compariso
 
 // playRound returns false if a run was skipped or failed to start.
 func playRound(t *testing.T, s faults.Scenario, number int, logs string) (round, bool) {
+	harness.Admit(t) // one share for both clusters, which wait for each other
 	var outcomes [2]*outcome
 	var formed, finished sync.WaitGroup
 	formed.Add(len(outcomes))

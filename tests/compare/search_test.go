@@ -61,7 +61,7 @@ func TestCompare(t *testing.T) {
 		t.Fatal(why)
 	}
 	netns.Need(t, netns.CDaemon().Path, netns.GoDaemon(t).Path)
-	harness.Admit(t) // one share for all: the two sides of a scenario must run at the same time
+	harness.Admit(t) // -jobs limits the load instead
 	buildClient(t)
 	logs := harness.LogDir(t)
 	fmt.Printf("%d scenarios; logs are in %s\n", len(seeds), logs)
