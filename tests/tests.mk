@@ -13,7 +13,7 @@ run = $(GO) test -json -count=1 -parallel 16 -tags '$(1)' $(2) $(ARGS) | $(GO) r
 packages = $(sort $(dir $(shell grep -rlE --include='*$(3).go' --exclude-dir=testdata '$(1)' $(addprefix ./,$(2)))))
 tagged = $(call packages,^//go:build.*$(1),daemon lcr libcorosync-go packaging tests,_test)
 # The longest packages of the system tier start first.
-LONGEST := $(addprefix ./tests/,interop netns capi packages sim platforms)
+LONGEST := $(addprefix ./tests/,capi interop netns packages platforms sim)
 GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop

@@ -385,6 +385,7 @@ func checkMaps(t *testing.T, sd side, maps string) {
 // daemon that lives and one that dies, while messages go over sockets. There the descriptor does not show that the daemon is
 // gone, with the C libraries as with ours.
 func TestFunctions(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "timeout", "setpriv")
 	ps := programs(t)
 	bin := compilePrograms(t, ps)

@@ -37,6 +37,7 @@ finalize: 1
 
 // TestExtraInfo uses the functions that libvotequorum has more since 3.2, over both protocols.
 func TestExtraInfo(t *testing.T) {
+	t.Parallel()
 	dir := needLibraries(t)
 	prog := compile(t, dir, "extra")
 	c := netns.New(t, netns.Options{
@@ -55,6 +56,7 @@ func TestExtraInfo(t *testing.T) {
 // TestExtraInfoOldLibrary gives extra information while a device with Debian's library tracks. That library would end its
 // dispatch with an error, as corosync-qdevice does then.
 func TestExtraInfoOldLibrary(t *testing.T) {
+	t.Parallel()
 	if old, _ := filepath.Glob(filepath.Join(debianLibraries(t), "libvotequorum.so.8.0.*")); len(old) == 0 {
 		t.Skip("skip: the installed libvotequorum is of 3.2 or later")
 	}

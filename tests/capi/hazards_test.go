@@ -124,7 +124,6 @@ func TestFork(t *testing.T) {
 		for _, lib := range []string{"cpg", "cmap", "quorum", "votequorum", "cfg"} {
 			for _, p := range protocols {
 				t.Run(lib+" "+when+" over "+p, func(t *testing.T) {
-					t.Parallel()
 					well(t, dir, over(p, prog, lib, when)...)
 				})
 			}
@@ -132,7 +131,6 @@ func TestFork(t *testing.T) {
 	}
 	for _, p := range protocols {
 		t.Run("cpg returning over "+p, func(t *testing.T) {
-			t.Parallel()
 			well(t, dir, over(p, prog, "cpg", "returning")...)
 		})
 	}

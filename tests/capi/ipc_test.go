@@ -18,6 +18,7 @@ import (
 
 // TestProtocols: the libraries speak what COROSYNC_IPC names, and hold out where that is hard.
 func TestProtocols(t *testing.T) {
+	t.Parallel()
 	dir := needLibraries(t)
 	prog := compile(t, dir, "ipc")
 	c := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t), TokenMS: 500})
@@ -67,6 +68,7 @@ func TestProtocols(t *testing.T) {
 
 // TestShmWithoutFallocate: clients connect where /dev/shm is on a file system that cannot reserve room.
 func TestShmWithoutFallocate(t *testing.T) {
+	t.Parallel()
 	dir := needLibraries(t)
 	prog := compile(t, dir, "ipc")
 	c := netns.New(t, netns.Options{Daemon: netns.GoDaemon(t), TokenMS: 500})

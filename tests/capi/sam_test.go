@@ -110,6 +110,7 @@ var samKey = regexp.MustCompile(`(?m)^resources\.process\.(\d+)\.(\S+) \((\w+)\)
 // daemons: node 2 gives quorum to node 1 and takes it. Our library speaks both protocols
 // to ours.
 func TestSamWithDaemon(t *testing.T) {
+	t.Parallel()
 	program, libraries := samProgram(t)
 	netns.Need(t, "corosync-cmapctl", "corosync-quorumtool")
 	for _, run := range []struct {

@@ -19,6 +19,7 @@ import (
 // The C daemon is kept from being ready: it sends the token of a ring of one over the network, and that is filtered. Our daemon
 // has such a ring at once, so there both are let loose on it before it starts.
 func TestStartingDaemon(t *testing.T) {
+	t.Parallel()
 	netns.Need(t, "corosync-quorumtool", "nft")
 	libs := needLibraries(t)
 	prog := compileStarting(t)

@@ -1,4 +1,4 @@
-//go:build system
+//go:build system && long
 
 package compat
 
@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -36,7 +35,6 @@ var breaks = []struct{ surface, files, before, after, want string }{
 
 // TestBreaksAreDetected applies the breaks to a copy of the working tree.
 func TestBreaksAreDetected(t *testing.T) {
-	harness.Require(t, harness.System)
 	broken := &tree{dir: t.TempDir()}
 	workingTree(t).run(t, "cp", "-R", "go.mod", "go.sum", "Makefile", "daemon", "include", "lcr", "libcorosync-go",
 		"packaging", "tests", broken.dir)

@@ -227,6 +227,9 @@ func (c *chaos) inject(f fault.Fault, r *rand.Rand) faults.Repair {
 	case fault.SharedMemoryFull:
 		return c.fill(n, "/dev/shm/filler")
 	case fault.KillClients:
+		if m := client.scan(); n.Daemon.Name == CDaemon().Name && (m.end || m.view == "") {
+			return nil // the C daemon can keep a client in its group for ever that exits while it joins
+		}
 		if r.IntN(2) == 0 {
 			c.logf("%s: client leaves", n.Name)
 			client.proc.Signal(unix.SIGTERM)

@@ -21,6 +21,9 @@ const withoutDWARF = "LDFLAGS=-w"
 func TestCrossCompile(t *testing.T) {
 	for _, a := range architectures {
 		t.Run(a.goarch, func(t *testing.T) {
+			if a == arm64 || a == ppc64le { // s390x differs most
+				harness.Require(t, harness.Long)
+			}
 			dir := install(t, a, withoutDWARF) + prefix
 			for _, pattern := range []string{"sbin/*", "bin/*", "lib/libcorosync-go*.so", "lib/*.so.*.*", "lib/corosync/*"} {
 				files, _ := filepath.Glob(filepath.Join(dir, pattern))

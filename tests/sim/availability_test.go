@@ -13,7 +13,7 @@ import (
 )
 
 func TestLastingFaults(t *testing.T) {
-	seeds := uint64(100)
+	seeds := seedCount(100)
 	runSeeds(t, 1, seeds, lastingMode)
 }
 

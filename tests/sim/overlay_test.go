@@ -156,7 +156,7 @@ func buildMutants(t *testing.T) map[string]string {
 		if in != "" {
 			pkg = filepath.Join(root, in)
 		}
-		harness.Run(t, "go", "test", "-c", "-tags=system", "-overlay", list, "-o", bin, pkg)
+		harness.Run(t, "go", "test", "-c", "-tags=system,long", "-overlay", list, "-o", bin, pkg)
 	}
 	return bins
 }

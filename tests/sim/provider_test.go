@@ -105,7 +105,7 @@ func failed(v Violation) bool {
 // decision is there when the synchronisation ends.
 func TestQuorumProvider(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(150)
+	seeds := seedCount(150)
 	for _, make := range []func(uint64) Plan{NewPlan, NewPartialPlan, NewReplacedPlan} {
 		runSeedsWith(t, seeds/3, make, false)
 	}
@@ -115,7 +115,7 @@ func TestQuorumProvider(t *testing.T) {
 // two parts with quorum, nor does a node go on to say that it has one.
 func TestQuorumProviderFails(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(100)
+	seeds := seedCount(100)
 	runSeedsWith(t, seeds, NewPlan, true)
 }
 

@@ -42,39 +42,44 @@ func TestSim(t *testing.T) {
 		replay(t, p)
 		return
 	}
-	first, seeds := seed.Range(t, 1, harness.Pick[uint64](harness.System, 100, 1000))
+	first, seeds := seed.Range(t, 1, seedCount(2000))
 	runSeeds(t, first, seeds, mode)
 }
 
 // TestPartialNetworks is a few seeds of networks that stay partial for minutes.
 func TestPartialNetworks(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 5, 60)
+	seeds := seedCount(60)
 	runSeeds(t, 1, seeds, partialMode)
 }
 
 // TestGuardians lets the guardians of daemons that die speak, at all moments: while rings form, before the daemon comes back and
 // while its last word is still on the way. The usual promises hold.
 func TestGuardians(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 10, 100)
+	seeds := seedCount(100)
 	runSeeds(t, 1, seeds, guardedMode)
 }
 
 // TestAdministered changes links, keys and the list of nodes at random moments, under all faults. Not all nodes hear of it.
 func TestAdministered(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 10, 300)
+	seeds := seedCount(300)
 	runSeeds(t, 1, seeds, administeredMode)
 }
 
 // TestReplaced replaces running daemons at random moments, under all faults. Nobody may notice.
 func TestReplaced(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 10, 200)
+	seeds := seedCount(200)
 	runSeeds(t, 1, seeds, replacedMode)
 }
 
 // TestSafeDelivery mixes safe and agreed messages, under all faults.
 func TestSafeDelivery(t *testing.T) {
-	seeds := harness.Pick[uint64](harness.System, 10, 200)
+	seeds := seedCount(200)
 	runSeeds(t, 1, seeds, safeMode)
+}
+
+// seedCount returns this tier's share of the seeds that the long tier runs.
+func seedCount(long uint64) uint64 {
+	return harness.Pick(harness.Long, harness.Pick(harness.System, long/20, long/3), long)
 }
 
 func runSeeds(t *testing.T, first, seeds uint64, mode seedMode) {
