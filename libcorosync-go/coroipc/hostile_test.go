@@ -121,7 +121,7 @@ func TestHostileMemory(t *testing.T) {
 		"size 15":       size(15),
 		"size negative": size(1<<32 - 1),
 		"size too big":  size(4097),
-		"two requests":  func(t *testing.T, c *Client) { size(16)(t, c); post(c) },
+		"two requests":  func(t *testing.T, c *Client) { c.ctl.request.Post(); size(16)(t, c) }, // both before the server wakes
 		"semaphore at its end": func(t *testing.T, c *Client) {
 			size(16)(t, c)
 			binary.NativeEndian.PutUint32(c.maps[fileControl][ctlRequest:], 1<<31-1)

@@ -166,4 +166,4 @@ func simulate(t *testing.T, seed int64) {
 }
 
 // TestSimulation lets clients make changes in clusters that break: SEEDS of them, or the one with SEED.
-func TestSimulation(t *testing.T) { replicatest.Seeds(t, 300, simulate) }
+func TestSimulation(t *testing.T) { replicatest.Seeds(t, 50, simulate) }

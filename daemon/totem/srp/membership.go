@@ -163,8 +163,8 @@ func (s *membership) isEarlyRejection(c *Config, now clock.Instant, p *proposal)
 	return now.Sub(s.gatherSince) < c.Join && c.uses(ruleIgnoreEarlyRejection) && p.failed.has(c.NodeID) && !s.memb.has(p.from)
 }
 
-// isNews reports whether a proposal has something new, from a node that has not failed. One that bears the name of node self
-// but not its lists was sent by somebody else, or before a restart.
+// isNews reports whether a proposal has something new, from a node that has not failed. One with the ID of node self
+// but other lists comes from a duplicate of that node, or from before a restart.
 func (s *membership) isNews(self totem.NodeID, p *proposal) bool {
 	known := s.proc.hasAll(p.proc) && s.failed.hasAll(p.failed)
 	return !known && !s.failed.has(p.from) && p.from != self
