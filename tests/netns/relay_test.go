@@ -59,7 +59,8 @@ func TestRelayOff(t *testing.T) {
 			c := New(t, opt)
 			c.UpAndFormed(formTimeout)
 			if mode == "auto" {
-				c.Node(3).Record(Load{Rate: 1, Group: "dlm:controld"})
+				// The group must be in use before the cut. If a relay is withdrawn instead, either end of the path may be evicted.
+				c.Node(3).Record(Load{Rate: 1, Group: "dlm:controld"}).WaitDelivered(3, formTimeout)
 			}
 			c.Silence(1, 2)
 			c.Silence(2, 1)
