@@ -23,8 +23,8 @@ import (
 )
 
 // Clients of the other nodes know of the death of a daemon within noticedWithin. With default timeouts and without a guardian it
-// takes 7.5 s. The limit applies to the best of three deaths.
-const noticedWithin = 300 * time.Millisecond
+// takes 7.5 s. The limit applies to the best of three deaths, and noticedAlways to each.
+const noticedWithin, noticedAlways = 300 * time.Millisecond, 3 * time.Second
 
 // decided waits until a client of the node has been told that the members are ids, after the time since, and returns when that
 // was.
@@ -80,7 +80,7 @@ func TestDeathNoticed(t *testing.T) {
 	} {
 		for _, ring := range network.rings {
 			t.Run(network.name+"/"+ring.mix, func(t *testing.T) {
-				if ring.long {
+				if ring.long && !harness.Has(harness.Timing) {
 					harness.Require(t, harness.Long)
 				}
 				opt := network.opt
@@ -114,6 +114,7 @@ func TestDeathNoticed(t *testing.T) {
 						last = max(last, took)
 					}
 					best = min(best, last)
+					harness.Target(t, "time until clients know of this crash", last, noticedAlways)
 					whole = Now(t)
 					c.Start(ring.dying)
 				}

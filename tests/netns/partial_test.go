@@ -32,10 +32,11 @@ const askEvery = "150"
 // most three new ones, and none in the second half. When the network is whole again there is soon one ring. The C daemon, alone and
 // with three of ours, is measured beside, not judged: -tags timing runs all, for a minute each.
 func TestPartialNetworks(t *testing.T) {
-	t.Parallel()
 	last := harness.Pick(harness.Timing, 14*time.Second, time.Minute)
 	if harness.Has(harness.Timing) {
-		harness.Admit(t) // the cases run side by side
+		harness.Admit(t) // the cases run side by side; tests that wait for the only share must not take their slots
+	} else {
+		t.Parallel()
 	}
 	for _, fault := range []struct {
 		name string
