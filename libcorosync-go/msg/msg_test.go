@@ -38,32 +38,36 @@ func TestAskAndReply(t *testing.T) {
 // A call that is given up takes no message with it.
 func TestCancelledReceive(t *testing.T) {
 	ctx, c := onenode.Dial(t, msg.Dial)
-	q, err := c.Create(ctx, "q", msg.Attributes{Bytes: 10})
+	// The queue holds all messages, because every deadline may pass before its call begins.
+	const sent = "abcdefghijklmnopqrst"
+	q, err := c.Create(ctx, "q", msg.Attributes{Bytes: len(sent)})
 	want(t, err, nil)
-	ended, sent := 0, 0
-	for i := range 20 {
+	received := ""
+	for i := range len(sent) {
+		want(t, c.Send(ctx, "q", msg.Message{Data: []byte{sent[i]}}), nil)
 		short, cancel := context.WithTimeout(ctx, time.Duration(i)*100*time.Microsecond)
-		want(t, c.Send(ctx, "q", msg.Message{Data: []byte("x")}), nil)
-		sent++
 		for {
-			_, err := q.Receive(short)
+			m, err := q.Receive(short)
 			if err != nil {
 				want(t, err, context.DeadlineExceeded)
 				break
 			}
-			ended++
+			received += string(m.Data)
 		}
 		cancel()
 	}
+	for len(received) < len(sent) {
+		m, err := q.Receive(ctx)
+		if err != nil {
+			t.Fatalf("after %q: %v", received, err)
+		}
+		received += string(m.Data)
+	}
 	s, err := c.Status(ctx, "q")
-	if err != nil || s.Messages+ended != sent || !s.Closed.IsZero() {
-		t.Errorf("%d sent, %d received, %+v %v", sent, ended, s, err)
+	if err != nil || received != sent || s.Messages != 0 || !s.Closed.IsZero() {
+		t.Errorf("sent %q, received %q, %+v %v", sent, received, s, err)
 	}
-	for range s.Messages {
-		_, err := q.Receive(ctx)
-		want(t, err, nil)
-	}
-	want(t, c.Send(ctx, "q", msg.Message{Data: make([]byte, 11)}), cserr.QueueFull)
+	want(t, c.Send(ctx, "q", msg.Message{Data: make([]byte, len(sent)+1)}), cserr.QueueFull)
 	_, other := onenode.Dial(t, msg.Dial)
 	_, err = other.Open(ctx, "q")
 	want(t, err, cserr.Busy)
