@@ -179,14 +179,18 @@ func poll(fd, ms int) (int, error) {
 // said compares what was heard since the last call.
 func (r *rig) said(want int) {
 	r.t.Helper()
+	conn, err := r.ear.SyscallConn()
+	if err != nil {
+		r.t.Fatal(err)
+	}
 	got := 0
 	for buf := make([]byte, 100); ; got++ {
-		// Datagrams on the loopback are there when they have been sent.
-		if err := r.ear.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil {
+		// Datagrams on the loopback are there when they have been sent. A short deadline could pass before the read.
+		n := -1
+		if err := conn.Control(func(fd uintptr) { n, _ = unix.Read(int(fd), buf) }); err != nil {
 			r.t.Fatal(err)
 		}
-		n, err := r.ear.Read(buf)
-		if err != nil {
+		if n < 0 {
 			break
 		}
 		if string(buf[:n]) != "bye" {

@@ -114,11 +114,14 @@ func TestAbandoned(t *testing.T) {
 	f := newFake()
 	c := New(f)
 	for range 2 {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
-		if _, err := c.Request(ctx, nil, []byte("slow")); !errors.Is(err, context.DeadlineExceeded) {
+		ctx, cancel := context.WithCancel(context.Background())
+		go func() {
+			<-f.sent
+			cancel()
+		}()
+		if _, err := c.Request(ctx, nil, []byte("slow")); !errors.Is(err, context.Canceled) {
 			t.Fatal(err)
 		}
-		cancel()
 	}
 	if _, err := c.Request(func() context.Context {
 		ctx, cancel := context.WithCancel(context.Background())
@@ -154,9 +157,7 @@ func TestEventAndClose(t *testing.T) {
 	if f.freed != 1 {
 		t.Error("released", f.freed)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	if b, err := c.EventContext(ctx); err != nil || string(b) != "e2" {
+	if b, err := c.EventContext(t.Context()); err != nil || string(b) != "e2" {
 		t.Error(err)
 	}
 	if err := c.Close(); err != nil || f.closed != 0 {
