@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/net"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // The test program is a guardian when its daemon starts it so, and that daemon when a test does.
@@ -263,13 +264,10 @@ func TestOnlyDeathCounts(t *testing.T) {
 	r := start(t)
 	g := r.do("keep")
 	// One that is killed before it is deaf to signals is started again.
-	for name := ""; name != Name; time.Sleep(time.Millisecond) {
-		b, err := os.ReadFile(fmt.Sprintf("/proc/%d/comm", g))
-		if err != nil {
-			t.Fatal(err)
-		}
-		name = strings.TrimSpace(string(b))
-	}
+	await.Eventually(t, 10*time.Second, await.True("the guardian has its name", func() bool {
+		name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", g))
+		return strings.TrimSpace(string(name)) == Name
+	}))
 	for _, s := range []unix.Signal{unix.SIGTERM, unix.SIGINT, unix.SIGHUP, unix.SIGQUIT, unix.SIGUSR1, unix.SIGUSR2, unix.SIGPIPE} {
 		if err := unix.Kill(g, s); err != nil {
 			t.Fatal(err)
@@ -298,12 +296,10 @@ func TestStartsAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	next := 0
-	for deadline := time.Now().Add(10 * time.Second); next == 0 || next == g; next = r.do("") {
-		if time.Now().After(deadline) {
-			t.Fatal("no new guardian")
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
+	await.Eventually(t, 10*time.Second, await.True("a new guardian", func() bool {
+		next = r.do("")
+		return next != 0 && next != g
+	}))
 	r.said(0)
 	r.kill()
 	r.hears(next, copies)

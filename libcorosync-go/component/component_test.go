@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/onenode"
 )
@@ -140,9 +141,7 @@ func TestClient(t *testing.T) {
 		t.Errorf("%d clients, %d lines", len(j.Present), len(j.Lines))
 	}
 	c.Close()
-	for len(d.journal(t).Present) > 1 {
-		time.Sleep(time.Millisecond)
-	}
+	await.Eventually(t, time.Minute, await.True("the client has left", func() bool { return len(d.journal(t).Present) <= 1 }))
 	if _, err := c.Change(context.Background(), nil); !errors.Is(err, net.ErrClosed) {
 		t.Errorf("after Close: %v", err)
 	}

@@ -9,7 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // ticker counts changes, and tells the count to every client that has made one.
@@ -105,12 +106,10 @@ func TestEventsAcrossReplacements(t *testing.T) {
 	}
 	done.Store(true)
 	writers.Wait()
-	last, deadline := change(conns[0]), time.Now().Add(scriptTimeout)
+	last := change(conns[0])
 	for i := range latest {
-		for latest[i].Load() != last {
-			if time.Sleep(time.Millisecond); time.Now().After(deadline) {
-				t.Fatalf("client %d has stopped at event %d of %d", i, latest[i].Load(), last)
-			}
+		if await.Poll(scriptTimeout, await.True("", func() bool { return latest[i].Load() == last })) != nil {
+			t.Fatalf("client %d has stopped at event %d of %d", i, latest[i].Load(), last)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package coroipc
 import (
 	"slices"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 func newFiles(before []string) []string {
@@ -12,10 +14,10 @@ func newFiles(before []string) []string {
 // leftFiles returns the new files that stay. Other processes have such files too, for the duration of a handshake.
 func leftFiles(before []string) []string {
 	left := newFiles(before)
-	for end := time.Now().Add(5 * time.Second); len(left) > 0 && time.Now().Before(end); {
-		time.Sleep(10 * time.Millisecond)
+	_ = await.Poll(5*time.Second, await.True("", func() bool { // the caller reports what is left
 		now := files()
 		left = slices.DeleteFunc(left, func(path string) bool { return !slices.Contains(now, path) })
-	}
+		return len(left) == 0
+	}))
 	return left
 }

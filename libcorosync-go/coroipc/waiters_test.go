@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // TestWaiters: the posts of more clients than there are groups arrive, on kernels that can wait for several and others.
@@ -55,11 +56,7 @@ func TestWaiters(t *testing.T) {
 				for _, w := range list {
 					w.end()
 				}
-				for start := time.Now(); all.count() > 0; time.Sleep(time.Millisecond) {
-					if time.Since(start) > 10*time.Second {
-						t.Fatalf("%d groups without members go on", all.count())
-					}
-				}
+				await.Eventually(t, 10*time.Second, await.True("groups without members end", func() bool { return all.count() == 0 }))
 			})
 		}
 	}

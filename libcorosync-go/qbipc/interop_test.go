@@ -55,9 +55,7 @@ func testCClient(t *testing.T, sockets bool) {
 	if err != nil || string(out) != "OK\n" {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for h.gone.Load() == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "the client is gone", func() bool { return h.gone.Load() != 0 })
 	if left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/qb-%d-*/qb-*-%s-*", os.Getpid(), h.l.Service())); len(left) != 0 {
 		t.Error("left behind:", left)
 	}

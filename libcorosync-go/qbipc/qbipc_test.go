@@ -218,9 +218,7 @@ func TestRequestResponse(t *testing.T) {
 		t.Error(dirs)
 	}
 	c.Close()
-	for h.gone.Load() == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	eventually(t, "the client is gone", func() bool { return h.gone.Load() != 0 })
 	if left, _ := filepath.Glob(fmt.Sprintf("/dev/shm/qb-%d-*/qb-*-%s-*", os.Getpid(), h.l.Service())); len(left) != 0 {
 		t.Error("left behind:", left)
 	}

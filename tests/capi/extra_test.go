@@ -5,8 +5,8 @@ package capi
 import (
 	"path/filepath"
 	"testing"
-	"time"
 
+	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -69,10 +69,8 @@ func TestExtraInfoOldLibrary(t *testing.T) {
 	c.WaitRing(formTimeout)
 	n := c.Node(1)
 	p := n.Spawn("tracker", prog)
-	for start := time.Now(); p.Output() != "tracking: 1\n"; time.Sleep(10 * time.Millisecond) {
-		if time.Since(start) > hostTimeout {
-			t.Fatalf("the device says %q", p.Output())
-		}
+	if await.Poll(hostTimeout, await.True("", func() bool { return p.Output() == "tracking: 1\n" })) != nil {
+		t.Fatalf("the device says %q", p.Output())
 	}
 	n.Exec(tool, "-X", "disk ok")
 	n.Exec(tool, "-e", "3")

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
 
@@ -41,7 +42,7 @@ func TestBreaksAreDetected(t *testing.T) {
 	for _, b := range breaks {
 		for _, file := range glob(t, broken.dir, b.files) {
 			path := filepath.Join(broken.dir, file)
-			check(t, os.WriteFile(path, []byte(strings.ReplaceAll(readFile(t, path), b.before, b.after)), 0o644))
+			check(t, os.WriteFile(path, []byte(strings.ReplaceAll(harness.ReadFile(t, path), b.before, b.after)), 0o644))
 		}
 	}
 	eachSurface(t, broken, func(t *testing.T, s surface, entries []string) {

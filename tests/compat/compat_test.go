@@ -75,7 +75,7 @@ func releases(t *testing.T) []string {
 
 func readEntries(t *testing.T, path string) []string {
 	t.Helper()
-	lines := strings.Split(readFile(t, path), "\n")
+	lines := strings.Split(harness.ReadFile(t, path), "\n")
 	return slices.DeleteFunc(lines, func(line string) bool { return line == "" || line[0] == '#' })
 }
 

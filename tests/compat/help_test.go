@@ -156,7 +156,7 @@ func TestCompletionIsPackaged(t *testing.T) {
 	dir := workingTree(t).dir
 	found := 0
 	for _, file := range glob(t, dir, "packaging/debian/*.install", "packaging/rpm/*.spec") {
-		for section := range strings.SplitSeq(readFile(t, filepath.Join(dir, file)), "\n%files") {
+		for section := range strings.SplitSeq(harness.ReadFile(t, filepath.Join(dir, file)), "\n%files") {
 			lines := strings.Split(section, "\n")
 			for _, m := range executable.FindAllStringSubmatch(section, -1) {
 				found++

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // packageNames lists the deb and rpm packages and the systemd units.
@@ -18,7 +20,7 @@ func packageNames(t *testing.T, tr *tree) []string {
 	} {
 		line := regexp.MustCompile(`(?m)^` + source.pattern + `\s+(\w\S*)`)
 		for _, file := range glob(t, tr.dir, "packaging/"+source.files) {
-			for _, match := range line.FindAllStringSubmatch(readFile(t, filepath.Join(tr.dir, file)), -1) {
+			for _, match := range line.FindAllStringSubmatch(harness.ReadFile(t, filepath.Join(tr.dir, file)), -1) {
 				entries = append(entries, source.prefix+match[1])
 			}
 		}

@@ -32,13 +32,6 @@ func workingTree(t *testing.T) *tree {
 
 var check = harness.Must
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	b, err := os.ReadFile(path)
-	check(t, err)
-	return string(b)
-}
-
 // glob returns the matching paths, relative to dir.
 func glob(t *testing.T, dir string, patterns ...string) []string {
 	var paths []string

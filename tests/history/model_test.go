@@ -313,7 +313,6 @@ func (s spot) twice() {
 // atEnd says that a step is of the last ring of a life that goes on, where nothing may be amiss.
 func atEnd(l *Life, i int) bool { return !l.Ended && !slices.ContainsFunc(l.Steps[i+1:], isRegular) }
 
-func liveProc(p *Process, _ int) bool { return p.Live() }
 func procAtEnd(p *Process, i int) bool {
 	return p.Live() && !slices.ContainsFunc(p.Events[i+1:], func(e Event) bool { return e.Kind == Ring })
 }

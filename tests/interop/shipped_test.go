@@ -42,7 +42,7 @@ var shippedFiles = []shipped{
 			args = append(args, n.Name, "addr="+n.IP(0), "addr="+n.IP(1))
 		}
 		harness.Run(t, append([]string{"pcs"}, args...)...)
-		return read(t, file)
+		return harness.ReadFile(t, file)
 	}},
 	// With two links crmsh of Debian 12 leaves out the names of the nodes, which C refuses, too.
 	{"crmsh", 1, 1, func(t *testing.T, c *netns.Cluster) string {
@@ -57,7 +57,7 @@ corosync.create_configuration(ringXaddr=[%q], transport="knet")
 `, file, c.Node(1).IP(0))
 		// Debian's modules belong to Debian's interpreter.
 		harness.Run(t, "/usr/bin/python3", "-c", script)
-		return read(t, file)
+		return harness.ReadFile(t, file)
 	}},
 	// What corosync.conf(5) of 3.1 tells to write for a third node.
 	{"manual", 3, 1, func(t *testing.T, c *netns.Cluster) string {
@@ -69,15 +69,6 @@ corosync.create_configuration(ringXaddr=[%q], transport="knet")
 		b.WriteString("}\n")
 		return b.String()
 	}},
-}
-
-func read(t *testing.T, file string) string {
-	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
 }
 
 // TestShippedConfigurations: the files that packages and cluster managers write start our daemon as they are, and all nodes

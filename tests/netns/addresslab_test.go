@@ -26,13 +26,6 @@ func newAddressLab(t *testing.T, opt Options) addressLab {
 	return addressLab{New(t, opt), cfgtool}
 }
 
-func (c addressLab) must(err error) {
-	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
-}
-
 func (c addressLab) addr(cidr string) *netlink.Addr {
 	c.t.Helper()
 	a, err := netlink.ParseAddr(cidr)

@@ -101,13 +101,6 @@ func (l *confLab) write() {
 	}
 }
 
-func (l *confLab) must(err error) {
-	l.t.Helper()
-	if err != nil {
-		l.t.Fatal(err)
-	}
-}
-
 // members are the nodes that run a daemon.
 func (l *confLab) members() []*Node { return l.Nodes[:min(len(l.Nodes), l.listed)] }
 

@@ -6,7 +6,14 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
+
+func (c *Cluster) must(err error) {
+	c.t.Helper()
+	harness.Must(c.t, err)
+}
 
 func TestMain(m *testing.M) {
 	os.Exit(Stage(func() int {

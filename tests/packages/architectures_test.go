@@ -12,15 +12,6 @@ import (
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
-func output(t *testing.T, argv ...string) string {
-	t.Helper()
-	out, err := exec.Command(argv[0], argv[1:]...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %v\n%s", argv, err, out[max(0, len(out)-4000):])
-	}
-	return string(out)
-}
-
 // Each architecture has its packages in both repositories, with a daemon that runs, and with relations that
 // distributions with glibc 2.28 and other package names can satisfy.
 func TestOtherArchitectures(t *testing.T) {
@@ -45,19 +36,19 @@ func TestOtherArchitectures(t *testing.T) {
 		}
 		daemonRPM := one("dnf/main/corosync-3*." + rpm + ".rpm")
 		fromDeb, fromRPM := t.TempDir(), t.TempDir()
-		output(t, "dpkg-deb", "-x", one("apt/pool/main/corosync_*_"+debian+".deb"), fromDeb)
-		output(t, "sh", "-ec", `cd "$0"; rpm2cpio "$1" | cpio --quiet -id`, fromRPM, daemonRPM)
+		harness.Run(t, "dpkg-deb", "-x", one("apt/pool/main/corosync_*_"+debian+".deb"), fromDeb)
+		harness.Run(t, "sh", "-ec", `cd "$0"; rpm2cpio "$1" | cpio --quiet -id`, fromRPM, daemonRPM)
 		for _, root := range []string{fromDeb, fromRPM} {
-			if v := output(t, "qemu-"+rpm, root+"/usr/sbin/corosync", "-v"); !strings.Contains(v, "corosync-go") {
+			if v := harness.Run(t, "qemu-"+rpm, root+"/usr/sbin/corosync", "-v"); !strings.Contains(v, "corosync-go") {
 				t.Errorf("%s: %s", debian, v)
 			}
 		}
-		index := output(t, "cat", one("apt/dists/stable/libraries/binary-"+debian+"/Packages"))
-		requires := output(t, "rpm", "-qpR", one("dnf/libraries/corosynclib-3*."+rpm+".rpm"), one("dnf/main/corosync-plugin-3*."+rpm+".rpm"))
+		index := harness.Run(t, "cat", one("apt/dists/stable/libraries/binary-"+debian+"/Packages"))
+		requires := harness.Run(t, "rpm", "-qpR", one("dnf/libraries/corosynclib-3*."+rpm+".rpm"), one("dnf/main/corosync-plugin-3*."+rpm+".rpm"))
 		if !strings.Contains(index, "Package: libcpg4\n") || !strings.Contains(requires, "GLIBC_2.") || newGlibc.MatchString(index+requires) {
 			t.Errorf("%s: the libraries are missing, or need %s", debian, newGlibc.FindString(index+requires))
 		}
-		if requires := output(t, "rpm", "-qpR", daemonRPM); strings.Contains(requires, "corosynclib") || !strings.Contains(requires, "libcpg.so.4()(64bit)") {
+		if requires := harness.Run(t, "rpm", "-qpR", daemonRPM); strings.Contains(requires, "corosynclib") || !strings.Contains(requires, "libcpg.so.4()(64bit)") {
 			t.Errorf("%s requires:\n%s", rpm, requires)
 		}
 	}

@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // documented returns the commands of a section of docs/upgrading.md, with confirmations answered.
 func documented(t *testing.T, heading string) string {
 	t.Helper()
-	_, section, _ := strings.Cut(readFile(t, "../../docs/upgrading.md"), "# "+heading+"\n")
+	_, section, _ := strings.Cut(harness.ReadFile(t, "../../docs/upgrading.md"), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n##")
 	_, block, found := strings.Cut(section, "```sh\n")
 	if !found {

@@ -3,12 +3,13 @@
 package packages
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // mockNode sets up, in the current directory, a systemd node with a running daemon (process 7) and five services, of
@@ -45,29 +46,20 @@ stopped() { rm -r proc/7; }
 chrooted() { ln -sfn "$PWD" proc/7/root; }
 `
 
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
 // maintainerScript returns a file of packaging/debian or a %section of the spec file, with its paths moved below root.
 func maintainerScript(t *testing.T, name, root string) string {
 	t.Helper()
 	var text string
-	functions := readFile(t, "../../packaging/live-upgrade.sh")
+	functions := harness.ReadFile(t, "../../packaging/live-upgrade.sh")
 	if strings.HasPrefix(name, "%") {
 		section := regexp.MustCompile(`(?ms)^` + name + `\n%include %\{live_upgrade\}\n(.*?)^%`).
-			FindStringSubmatch(readFile(t, "../../packaging/rpm/corosync.spec"))
+			FindStringSubmatch(harness.ReadFile(t, "../../packaging/rpm/corosync.spec"))
 		if section == nil || strings.Contains(functions, "%") {
 			t.Fatalf("the spec file has no %s, or rpm would expand a macro in live-upgrade.sh", name)
 		}
 		text = functions + section[1]
 	} else {
-		text = strings.ReplaceAll(readFile(t, "../../packaging/debian/"+name), "#LIVE_UPGRADE#", functions)
+		text = strings.ReplaceAll(harness.ReadFile(t, "../../packaging/debian/"+name), "#LIVE_UPGRADE#", functions)
 	}
 	return regexp.MustCompile(`\B/(etc|proc|run|usr|var)/`).ReplaceAllString(text, root+"/$1/")
 }
@@ -137,7 +129,7 @@ func TestMaintainerScripts(t *testing.T) {
 			if !strings.Contains(out, c.output) || c.output == "" && out != "" {
 				t.Errorf("output %q, want %q", out, c.output)
 			}
-			if got := strings.TrimSpace(strings.ReplaceAll(readFile(t, filepath.Join(root, "actions")), root, "")); got != c.actions {
+			if got := strings.TrimSpace(strings.ReplaceAll(harness.ReadFile(t, filepath.Join(root, "actions")), root, "")); got != c.actions {
 				t.Errorf("actions %q, want %q", got, c.actions)
 			}
 		})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // The files that clients ask for have a bound, and those of others stay.
@@ -29,9 +30,7 @@ func TestDumpsKept(t *testing.T) {
 		t.Helper()
 		at = at.Add(step)
 		d.dump(dir, sys)
-		for d.busy.Load() { // a slow disk
-			time.Sleep(time.Millisecond)
-		}
+		await.Eventually(t, time.Minute, await.True("the dump is written", func() bool { return !d.busy.Load() }))
 		list, err := filepath.Glob(filepath.Join(dir, "fdata-*"))
 		if err != nil {
 			t.Fatal(err)

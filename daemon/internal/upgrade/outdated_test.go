@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // The executable of a script or plug-in is always another file.
@@ -26,11 +28,9 @@ func TestOutdatedWithInterpreter(t *testing.T) {
 		if Outdated(cmd.Process.Pid, path) {
 			t.Errorf("%s is outdated without a change", name)
 		}
-		for end := time.Now().Add(10 * time.Second); !Outdated(cmd.Process.Pid, path); time.Sleep(clockTick) {
-			if time.Now().After(end) {
-				t.Fatalf("the change of %s is not noticed", name)
-			}
+		await.Eventually(t, 10*time.Second, await.True("the change of "+name+" is noticed", func() bool {
 			write() // file times are coarse
-		}
+			return Outdated(cmd.Process.Pid, path)
+		}))
 	}
 }

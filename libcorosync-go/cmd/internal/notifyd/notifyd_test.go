@@ -22,6 +22,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tooltest"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // bench is a System that remembers.
@@ -136,10 +137,8 @@ func TestEvents(t *testing.T) {
 	}
 	wait := func(n int) {
 		t.Helper()
-		for deadline := time.Now().Add(10 * time.Second); len(b.lines()) < n; time.Sleep(time.Millisecond) {
-			if time.Now().After(deadline) {
-				t.Fatalf("%d lines, wanted %d: %q", len(b.lines()), n, b.lines())
-			}
+		if await.Poll(10*time.Second, await.True("", func() bool { return len(b.lines()) >= n })) != nil {
+			t.Fatalf("%d lines, wanted %d: %q", len(b.lines()), n, b.lines())
 		}
 	}
 	const add, del, mod = ipcmsg.CmapTrackAdd, ipcmsg.CmapTrackDelete, ipcmsg.CmapTrackModify
@@ -350,9 +349,7 @@ func TestSignals(t *testing.T) {
 		}
 	}
 	stop()
-	for deadline := time.Now().Add(10 * time.Second); s.conn.Connected() && time.Now().Before(deadline); {
-		time.Sleep(time.Millisecond)
-	}
+	await.Eventually(t, 10*time.Second, await.True("the connection ends", func() bool { return !s.conn.Connected() }))
 	s.quorum("n1", 1, quorate)
 	s.quorum("n1", 1, quorate)
 	if len(b.log) != 2 || b.log[1] != "[error] DBus connection lost" {
