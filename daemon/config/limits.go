@@ -45,7 +45,9 @@ type directorySize struct{ bytes, lines int }
 
 func (s *directorySize) add(text []byte) error {
 	s.bytes += len(text)
-	s.lines += bytes.Count(bytes.TrimSuffix(text, []byte("\n")), []byte("\n")) + 1
+	for range bytes.Lines(text) {
+		s.lines++
+	}
 	if s.bytes > braceconf.MaxSize || s.lines > braceconf.MaxLines {
 		return fmt.Errorf("directory too large; the limit is %d MiB and %d lines in all its files", braceconf.MaxSize>>20, braceconf.MaxLines)
 	}

@@ -40,13 +40,8 @@ func (l *linter) report(line int, format string, args ...any) {
 // Check returns the problems of a file in line order. cfg, if the file yields one, adds those of the resolved addresses.
 func Check(file string, text []byte, cfg *config.Config) []Problem {
 	l := &linter{file: file}
-	var err error
-	l.top, err = config.Scan(file, text)
-	switch encoding := braceconf.CheckEncoding(string(text)); {
-	case encoding != nil:
-		l.report(0, "%v", encoding)
-	case err != nil:
-		l.syntax(text, err)
+	switch {
+	case !l.scan(text):
 	case len(l.top) == 0:
 		l.report(0, "the file is empty or has only comments; it needs at least a totem and a nodelist section, see corosync.conf(5)")
 	default:
@@ -61,6 +56,24 @@ func Check(file string, text []byte, cfg *config.Config) []Problem {
 	}
 	slices.SortStableFunc(l.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
 	return l.problems[:min(len(l.problems), maxProblems)]
+}
+
+// Syntax explains why a file of uidgid.d or service.d cannot be scanned.
+func Syntax(file string, text []byte) []Problem {
+	l := &linter{file: file}
+	l.scan(text)
+	return l.problems
+}
+
+// scan reads the statements, or reports why it cannot.
+func (l *linter) scan(text []byte) (ok bool) {
+	err := braceconf.CheckEncoding(string(text))
+	if err != nil {
+		l.report(0, "%v", err)
+	} else if l.top, err = config.Scan(l.file, text); err != nil {
+		l.syntax(text, err)
+	}
+	return err == nil
 }
 
 // syntax explains the syntax errors that come from the habits of other formats.

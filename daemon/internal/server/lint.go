@@ -3,6 +3,7 @@ package server
 import (
 	"bytes"
 	"fmt"
+	"path/filepath"
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confconvert"
@@ -16,12 +17,17 @@ type rememberedFile struct {
 	path string
 	text []byte
 	read bool
+	// The last file of uidgid.d or service.d. The parser stops at one with an error.
+	includedPath string
+	includedText []byte
 }
 
 func (f *rememberedFile) ReadFile(path string) ([]byte, error) {
 	text, err := f.OS.ReadFile(path)
 	if path == f.path && err == nil {
 		f.text, f.read = text, true
+	} else if dir := filepath.Base(filepath.Dir(path)); dir == "uidgid.d" || dir == "service.d" {
+		f.includedPath, f.includedText = path, text
 	}
 	return text, err
 }
@@ -40,6 +46,9 @@ func (f *rememberedFile) lint(cfg *config.Config) (lines []string) {
 // explainRefusal adds to the warnings what must change in a file of an earlier version.
 func (f *rememberedFile) explainRefusal(cfg *config.Config) []string {
 	lines := f.lint(cfg)
+	for _, p := range conflint.Syntax(f.includedPath, f.includedText) {
+		lines = append(lines, p.String())
+	}
 	if obstacles := confconvert.Obstacles(f.path, f.text); len(obstacles) > 0 {
 		lines = append(append(lines, obstacles...), fmt.Sprintf("To print a converted file, run: corosync --convert -c %s", f.path))
 	}
