@@ -14,7 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 var oneSecondOfSilence = KV{Key: "silence_timeout", Value: "1000"}
@@ -84,13 +86,13 @@ func TestSilenceTimeoutUnderLoss(t *testing.T) {
 			for _, n := range c.Nodes {
 				n.DropInbound(DropRule{Percent: 5})
 			}
-			before, pauses := ringsFormed(c.Node(1)), 0
+			before, pauses, r := ringsFormed(c.Node(1)), 0, rand.New(rand.NewPCG(seed.One(t, rand.Uint64N(1e9)), 0))
 			for end := time.Now().Add(10 * time.Minute); time.Now().Before(end); pauses++ {
 				n := c.Nodes[pauses%len(c.Nodes)]
 				n.Pause()
 				time.Sleep(500 * time.Millisecond)
 				n.Resume()
-				time.Sleep(time.Second + rand.N(3*time.Second))
+				time.Sleep(time.Second + faults.Below(r, 3*time.Second))
 			}
 			t.Logf("%d pauses, %d new rings", pauses, ringsFormed(c.Node(1))-before)
 			for _, n := range c.Nodes {

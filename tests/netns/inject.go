@@ -9,13 +9,17 @@ import (
 )
 
 // Inject applies a fault to the network or to a daemon. Call repair until it reports that it is done.
-// Cut and Isolate drop only unicast frames on link 0. Faults of clients, services and file systems are up to the test.
+// It takes Partition, and for one node Kill, PowerOff, Leave, Pause, Cut, Isolate, Disconnect, InterfaceDown, Narrow and
+// Reload. Cut and Isolate drop only unicast frames on link 0.
 func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 	c.t.Helper()
 	c.logf("fault: %v", f)
 	if f.Kind == fault.Partition {
 		c.Partition(f.Groups...)
 		return atOnce(c.Heal)
+	}
+	if f.Node < 1 || f.Node > len(c.Nodes) {
+		c.t.Fatalf("cannot inject %v: Node must be 1 to %d", f, len(c.Nodes))
 	}
 	switch n := c.Node(f.Node); f.Kind {
 	case fault.Kill:
@@ -37,8 +41,8 @@ func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 		c.eachBlockedPath(f, (*Node).misdirect)
 		return atOnce(func() { c.eachBlockedPath(f, (*Node).endMisdirect) })
 	case fault.Disconnect:
-		c.SetLink(f.Link, n.ID, false)
-		return atOnce(func() { c.SetLink(f.Link, n.ID, true) })
+		c.setLinks(f, false)
+		return atOnce(func() { c.setLinks(f, true) })
 	case fault.InterfaceDown:
 		n.interfaceDown("eth0")
 		return atOnce(func() {
@@ -52,12 +56,22 @@ func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 		n.Spawn("reload", c.tool("corosync-cfgtool"), "-R")
 		return atOnce(func() {})
 	}
-	c.t.Fatalf("cannot inject %v", f)
+	c.t.Fatalf("cannot inject %v: the comment of Cluster.Inject lists its kinds, and tests/internal/inject applies lasting faults", f)
 	return nil
 }
 
 func atOnce(repair func()) func() bool {
 	return func() bool { repair(); return true }
+}
+
+func (c *Cluster) setLinks(f fault.Fault, up bool) {
+	if f.Link != fault.AllLinks {
+		c.SetLink(f.Link, f.Node, up)
+		return
+	}
+	for link := range c.hosts.Opt.Links {
+		c.SetLink(link, f.Node, up)
+	}
 }
 
 func (c *Cluster) eachBlockedPath(f fault.Fault, do func(from, to *Node)) {

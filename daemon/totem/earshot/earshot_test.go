@@ -10,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 const every = 200 * time.Millisecond
@@ -169,7 +170,7 @@ func TestPause(t *testing.T) {
 
 // All nodes come to sets in which all hear all, and every node is in its own, whatever is cut.
 func TestParts(t *testing.T) {
-	for seed := range uint64(300) {
+	seed.Each(t, 0, 300, func(t *testing.T, seed uint64) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		n := 2 + r.IntN(30)
 		nodes := make([]totem.NodeID, n)
@@ -204,5 +205,5 @@ func TestParts(t *testing.T) {
 		if covered != n {
 			t.Fatalf("seed %d: the sets overlap: %v", seed, sets)
 		}
-	}
+	})
 }

@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -24,6 +25,9 @@ func Command(pkg, test string) string {
 func LogDir(t testing.TB) string {
 	t.Helper()
 	base := cmp.Or(os.Getenv("COROSYNC_TEST_ARTIFACTS"), os.TempDir())
+	if !filepath.IsAbs(base) { // each package has another working directory
+		base = filepath.Join(Top, base)
+	}
 	Must(t, os.MkdirAll(base, 0o755))
 	test, _, _ := strings.Cut(t.Name(), "/")
 	dir, err := os.MkdirTemp(base, "corosync-"+test+"-")

@@ -92,7 +92,9 @@ func read(in io.Reader, out *log.Logger) results {
 		case e.Action == "fail":
 			fail(e.id)
 		case e.Action == "pass" && e.Test == "":
-			out.Print(strings.Replace(string(running[e.id]), "PASS\n", "", 1))
+			if text := string(running[e.id]); !strings.Contains(text, "no tests to run") {
+				out.Print(strings.Replace(text, "PASS\n", "", 1))
+			}
 		case e.Action == "pass":
 			r.passed++
 		case e.Action != "skip":

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
+	"github.com/corosync-go/corosync/tests/seed"
 )
 
 // waitsFor is the definition of a deadlock that circle optimizes.
@@ -45,7 +46,7 @@ func randomRequest(r *rand.Rand, s *State) (replica.Client, Request) {
 }
 
 func TestSinglePassFollowsTheRule(t *testing.T) {
-	for seed := range uint64(100) {
+	seed.Each(t, 0, 100, func(t *testing.T, seed uint64) {
 		r, s := rand.New(rand.NewPCG(seed, 0)), New(nil)
 		for step := range 300 {
 			if by, request := randomRequest(r, s); step%40 == 39 {
@@ -68,7 +69,7 @@ func TestSinglePassFollowsTheRule(t *testing.T) {
 				}
 			}
 		}
-	}
+	})
 }
 
 // BenchmarkAtTheLimits has MaxLocks clients queue for one resource, with MaxOpens opens in all.
