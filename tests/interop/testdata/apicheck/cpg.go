@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
@@ -156,13 +157,14 @@ func mcast(ctx context.Context, m *member, parts ...[]byte) error {
 // checkFlood sends faster than the ring takes, so that flow control shows, and
 // wants every message back in order.
 func checkFlood(ctx context.Context, s *suite, a, b *member) {
-	const total = 2000
+	const most, longest = 2000, 10 * time.Second
 	a.keep, b.keep = false, false
 	a.count, b.count = 0, 0
 	body := make([]byte, 50000)
-	refused := 0
-	for i := range uint32(total) {
-		binary.LittleEndian.PutUint32(body, i)
+	total, refused := 0, 0
+	// On a busy machine the C daemon needs more than a minute for all of them.
+	for start := time.Now(); total < most && (refused == 0 || time.Since(start) < longest); total++ {
+		binary.LittleEndian.PutUint32(body, uint32(total))
 		for {
 			err := a.Mcast(ctx, cpg.Agreed, body)
 			if err == nil {

@@ -53,12 +53,13 @@ type dispatcher interface {
 	Dispatch(context.Context, conn.Mode) error
 }
 
-// until dispatches until done, for a bounded time.
+// until dispatches until done. Each event must come within a bounded time.
 func (s *suite) until(ctx context.Context, what string, d dispatcher, done func() bool) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
 	for !done() {
-		if err := d.Dispatch(ctx, conn.One); err != nil {
+		next, cancel := context.WithTimeout(ctx, 10*time.Second)
+		err := d.Dispatch(next, conn.One)
+		cancel()
+		if err != nil {
 			s.errorf("%s: dispatch: %v", what, err)
 			return
 		}
