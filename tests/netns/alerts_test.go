@@ -1,4 +1,4 @@
-//go:build system
+//go:build timing
 
 package netns
 
@@ -17,11 +17,10 @@ import (
 )
 
 // Each shipped alert fires in Prometheus when its fault is staged, and none during a rolling restart. The rules run twelve
-// times faster than shipped, so their durations keep their proportions.
+// times faster than shipped, so their durations keep their proportions. One scrape of over 500 ms restarts a duration, so
+// this needs an idle machine.
 func TestAlerts(t *testing.T) {
-	harness.Require(t, harness.Long)
 	Need(t, "prometheus", "promtool", "corosync-qdevice", "corosync-qnetd")
-	t.Parallel()
 	daemon, installed := GoDaemon(t), t.TempDir()
 	Install(t, installed, daemon.Path)
 	built := daemon.Path

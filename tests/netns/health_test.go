@@ -3,10 +3,7 @@
 package netns
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,53 +11,6 @@ import (
 
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-type healthFinding struct{ ID, What, Do, Severity string }
-
-func (l *incidentLab) findings(n *Node) (list []healthFinding, err error) {
-	out, _ := n.Try(l.status, "--check", "--json") // exits 1 if there are any
-	if err := json.Unmarshal([]byte(out), &list); err != nil {
-		return nil, fmt.Errorf("%w: %s", err, out)
-	}
-	return list, nil
-}
-
-// finds waits for a finding whose advice contains a text.
-func (l *incidentLab) finds(n *Node, id, advice string) {
-	l.t.Helper()
-	l.Eventually(2*patience, func() error {
-		list, err := l.findings(n)
-		if !slices.ContainsFunc(list, func(f healthFinding) bool { return f.ID == id && strings.Contains(f.Do, advice) }) {
-			return fmt.Errorf("%s does not advise %q for %s: %v %+v", n.Name, advice, id, err, list)
-		}
-		return nil
-	})
-}
-
-func (l *incidentLab) clears(n *Node, ids ...string) {
-	l.t.Helper()
-	l.Eventually(2*patience, func() error {
-		list, err := l.findings(n)
-		if err != nil || slices.ContainsFunc(list, func(f healthFinding) bool { return slices.Contains(ids, f.ID) }) {
-			return fmt.Errorf("%s still finds one of %v: %v %+v", n.Name, ids, err, list)
-		}
-		return nil
-	})
-}
-
-// edit replaces texts in the configuration of nodes.
-func (l *incidentLab) edit(nodes []*Node, pairs ...string) {
-	l.t.Helper()
-	for _, n := range nodes {
-		text, err := os.ReadFile(filepath.Join(n.Dir(), "etc/corosync.conf"))
-		if err == nil {
-			err = n.WriteConf(strings.NewReplacer(pairs...).Replace(string(text)))
-		}
-		if err != nil {
-			l.t.Fatal(err)
-		}
-	}
-}
 
 func restart(nodes ...*Node) {
 	for _, n := range nodes {

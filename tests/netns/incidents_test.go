@@ -5,8 +5,6 @@ package netns
 import (
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,39 +13,6 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-// incidentLab is a cluster of three whose incident histories a test reads.
-type incidentLab struct {
-	*Cluster
-	t               *testing.T
-	status, cfgtool string
-	seen            map[int]uint64 // the last incident of each node before the current round
-}
-
-func newIncidentLab(t *testing.T, opt Options) *incidentLab {
-	opt.Nodes = max(opt.Nodes, 3)
-	if opt.Transport == Knet {
-		opt.Totem = append(opt.Totem, KV{Key: "crypto_cipher", Value: "aes256"}, KV{Key: "crypto_hash", Value: "sha256"})
-	}
-	if opt.Daemons == nil {
-		opt.Daemon = GoDaemon(t)
-	}
-	l := &incidentLab{
-		Cluster: New(t, opt), t: t, seen: map[int]uint64{},
-		status: BuildGo(t, "libcorosync-go/cmd/corosync-status"), cfgtool: BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"),
-	}
-	for _, n := range l.Nodes {
-		l.setKey(n, "k")
-	}
-	l.UpAndFormed(formTimeout)
-	return l
-}
-
-func (l *incidentLab) setKey(n *Node, letter string) {
-	if err := os.WriteFile(filepath.Join(n.Dir(), "etc/authkey"), []byte(strings.Repeat(letter, 256)), 0o600); err != nil {
-		l.t.Fatal(err)
-	}
-}
 
 func (l *incidentLab) ours() []*Node {
 	return slices.DeleteFunc(slices.Clone(l.Nodes), func(n *Node) bool { return n.Daemon.Name == "c" })
