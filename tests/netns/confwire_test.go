@@ -274,9 +274,9 @@ func (l *confLab) compression() (text string) {
 	return text
 }
 
+// pingInterval observes a working link. One that loses the token is pinged more often.
 func (l *confLab) pingInterval() string {
-	defer l.resume(2)
-	return confMillis(l.gaps(1, l.Node(2).Pause, func(p confPacket) bool { return p.knet(1, packet.Ping) })[0])
+	return confMillis(l.gaps(3, nil, func(p confPacket) bool { return p.knet(1, packet.Ping) })[1])
 }
 
 // pingTimeout is the time from the last pong of node 2 until node 1 marks the link down.
