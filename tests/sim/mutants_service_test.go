@@ -20,7 +20,7 @@ var serviceMutants = []codeMutant{
 		also:  []codeMutant{{file: "service/flow.go", edits: []edit{{"r.syncing && s.ID != Votequorum:", "r.syncing && s.ID != Votequorum && !MUTANT:"}}}}},
 	{name: "joinlists are ignored", file: fileCPGExec, seeds: 20, edits: []edit{
 		{"	for i := range list.Len() {\n", "	for i := range list.Len() {\n		if MUTANT {\n			return\n		}\n"}}},
-	{name: "who left in a synchronisation cut short is forgotten", file: fileCPGSync, by: "TestSynchronisationCutShort", slow: true, edits: []edit{
+	{name: "who left in a synchronisation cut short is forgotten", file: fileCPGSync, by: "TestCrashDuringSynchronization", edits: []edit{
 		{"	if !s.pending || e.CRules {\n", "	if MUTANT || !s.pending || e.CRules {\n"}}},
 	{name: "processes that die are not announced", file: "engine/cpg/engine.go", seeds: 20, edits: []edit{
 		{"	if cl.state != unjoined && !left {", "	if cl.state != unjoined && !left && !MUTANT {"}}},

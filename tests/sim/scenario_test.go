@@ -352,6 +352,25 @@ func TestSynchronisationCutShort(t *testing.T) {
 	})
 }
 
+// The same when a crash cuts the synchronization short. That does not depend on how long a daemon takes to start.
+func TestCrashDuringSynchronization(t *testing.T) {
+	p := quiet(5)
+	p.ClientStep, p.NoQuarantine = 10*time.Millisecond, true
+	scenario(t, p, func(c *Cluster) {
+		victim, h := c.hosts[3], c.hosts[4]
+		h.proc.stand()
+		c.run(4 * time.Second)
+		before := h.proc.spy.ring
+		h.proc.goOn()
+		if !c.runUntil(5*time.Second, func() bool { return h.proc.spy.ring != before && len(h.proc.spy.nodes) == 5 }) || !h.proc.node.Router().Syncing() {
+			t.Fatalf("node 5 does not synchronize with the others: %s", c.states())
+		}
+		victim.proc.kill("kill")
+		c.run(4 * time.Second)
+		victim.reboot()
+	})
+}
+
 // Guards the process id of a client that dies while nothing can be sent: its leave waits in the queue, and the next client
 // with that id must wait for it. Seed 10 of the first version found that the second was seen to leave twice.
 func TestProcessIDReusedWhileTheQueueStands(t *testing.T) {
