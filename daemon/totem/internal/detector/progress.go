@@ -24,6 +24,10 @@ const (
 	late = time.Second
 	// grace lets upstream's timeouts expire first when a node has simply died.
 	grace = 500 * time.Millisecond
+	// probeSpacing is the least average time between the probes that a node sends, and between those that it receives.
+	probeSpacing = 5 * time.Millisecond
+	// probeGroup is the number of nodes that start their rounds together.
+	probeGroup = 10
 )
 
 // progress restarts in a successor process.
@@ -35,6 +39,7 @@ type progress struct {
 	catchingUp bool
 
 	probeUntil clock.Instant
+	firstAt    clock.Instant // when the first round is due; 0 while none is needed
 	roundAt    clock.Instant // of the last round; 0 while there are none
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
@@ -53,8 +58,15 @@ func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
 // interval is that of the probes. The window fits into the detection time, unless a node would have to send more than 200
 // probes per second. Beyond ten nodes it grows with the number of paths, as far as the detection time allows.
 func (c *Config) interval() time.Duration {
-	least := time.Duration(max(len(c.Nodes), 5)) * 5 * time.Millisecond
+	least := time.Duration(max(len(c.Nodes), 5)) * probeSpacing
 	return min(max(c.detection()/80, least), time.Duration(max(len(c.Nodes)*len(c.Nodes), 100))*time.Millisecond)
+}
+
+// phase delays this node's rounds, by less than an interval. All nodes notice a stall at the same moment, and would otherwise
+// put a probe for each pair of nodes on the network at once.
+func (c *Config) phase() time.Duration {
+	rank, _ := slices.BinarySearch(c.Nodes, c.Self)
+	return time.Duration(rank-rank%probeGroup) * probeSpacing
 }
 
 // deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.
@@ -113,6 +125,8 @@ func (d *Detector) NextRound(now clock.Instant) clock.Instant {
 		// The interval varies by a quarter, so that the probes cannot lock on to the phase of a periodic fault.
 		spread := time.Duration(int(p.paths.round) * 13 % Rounds)
 		return p.roundAt.Add(d.cfg.interval() * (3*Rounds/2 + spread) / (2 * Rounds))
+	case p.firstAt != 0:
+		return p.firstAt
 	case d.cfg.Off || p.since == 0:
 		return clock.Never
 	case now < p.probeUntil || d.quarantine.active():
@@ -143,6 +157,9 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	if now >= p.probeUntil && !d.quarantine.active() {
 		*p = progress{since: p.since, idle: p.idle}
+		return Advice{}
+	}
+	if p.firstAt = cmp.Or(p.firstAt, now.Add(d.cfg.phase())); now < p.firstAt {
 		return Advice{}
 	}
 	for _, path := range p.paths.all {
