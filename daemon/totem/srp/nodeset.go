@@ -16,8 +16,8 @@ func (s nodeSet) has(id totem.NodeID) bool {
 
 // hasAll reports whether every node of list, which need not be sorted, is in the set.
 func (s nodeSet) hasAll(list []totem.NodeID) bool {
-	for _, id := range list {
-		if !s.has(id) {
+	for i, id := range list {
+		if (i >= len(s) || s[i] != id) && !s.has(id) { // mostly the two are equal
 			return false
 		}
 	}
@@ -27,7 +27,10 @@ func (s nodeSet) hasAll(list []totem.NodeID) bool {
 // add puts id into the set. Zero is no node, and a full set takes no more: lists from the network cannot make it grow
 // beyond what a ring may have.
 func (s *nodeSet) add(id totem.NodeID) {
-	i, ok := slices.BinarySearch(*s, id)
+	i, ok := len(*s), false
+	if i > 0 && id <= (*s)[i-1] { // lists mostly arrive sorted
+		i, ok = slices.BinarySearch(*s, id)
+	}
 	if !ok && id != 0 && len(*s) < totem.MaxNodes {
 		*s = slices.Insert(*s, i, id)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -118,12 +119,15 @@ func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
 	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
-		if p.answered>>patience != 0 && !quorate(best) {
-			best, t.baseline = append(best, p.id), p.misses()
+		if p.answered>>patience != 0 {
+			best = append(best, p.id)
 		}
 	}
-	if !quorate(best) {
+	switch needed := sort.Search(len(best)+1, func(n int) bool { return quorate(best[:n]) }); {
+	case needed > len(best):
 		t.baseline = window
+	case needed > 0:
+		t.baseline = t.find(best[needed-1]).misses()
 	}
 	for _, p := range t.all {
 		if p.worseThan(t.baseline, margin) {
