@@ -226,7 +226,7 @@ func (c *Cluster) runUntil(limit time.Duration, done func() bool) (ok bool) {
 		if c.world.Now() >= end || c.stormed {
 			return false
 		}
-		c.run(poll)
+		c.run(poll * time.Duration(max(len(c.hosts)/32, 1))) // some conditions visit each pair of nodes
 	}
 	return true
 }

@@ -57,6 +57,7 @@ func TestMain(m *testing.M) {
 	// Runs are short and throw away much memory.
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(800)
+		debug.SetMemoryLimit(4 << 30) // the largest ring would otherwise take 12 GB
 	}
 	invariants = os.Getenv(envMutant) == ""
 	switch {
