@@ -22,6 +22,8 @@ mount -t tmpfs -o mode=1777 tmpfs dev/shm
 mount -t tmpfs -o mode=755 tmpfs run
 mount -t tmpfs -o mode=1777 tmpfs tmp
 rm -f usr/sbin/policy-rc.d
+# Periodic jobs would take the lock of apt, or fail in the middle of an upgrade.
+ln -sf /dev/null etc/systemd/system/timers.target
 echo "$3" >etc/hostname
 hostname "$3"
 ip link set lo up
