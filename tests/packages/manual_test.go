@@ -33,10 +33,7 @@ func TestManual(t *testing.T) {
 	t.Parallel()
 	harness.Require(t, harness.Long)
 	base(t, "bookworm manual")
-	repo, err := repository()
-	if err != nil {
-		t.Fatalf("%v: %s", err, repo)
-	}
+	repo := repository(t, "apt")
 	net := newNetwork(t)
 	nodes := map[string]*system{}
 	for id := 1; id <= 4; id++ {

@@ -26,21 +26,28 @@ var (
 	otherPackage = flag.String("other", "", "our corosync package from another commit, to upgrade to and back")
 )
 
-var repository = sync.OnceValues(func() (string, error) {
+// builds has one build of the working tree for each format. They use separate directories, so they can overlap.
+var builds = map[string]func() ([]byte, error){"apt": buildOnce("deb"), "dnf": buildOnce("rpm")}
+
+func buildOnce(format string) func() ([]byte, error) {
+	return sync.OnceValues(exec.Command("env", "FORMAT="+format, "../../packaging/packages", "all").CombinedOutput)
+}
+
+// repository returns the directory with our packages for "apt" or "dnf".
+func repository(t *testing.T, manager string) string {
+	t.Helper()
 	if *dist != "" {
-		return *dist + "/apt", nil
+		return filepath.Join(*dist, manager)
 	}
-	top, err := filepath.Abs("../..")
-	if err != nil {
-		return "", err
+	if out, err := builds[manager](); err != nil && missingTool.Match(out) {
+		t.Skip(strings.TrimSpace(string(out)))
+	} else if err != nil {
+		t.Fatalf("%v: %s", err, out)
 	}
-	for _, what := range []string{"deb", "repo"} {
-		if out, err := exec.Command(top+"/packaging/packages", what).CombinedOutput(); err != nil {
-			return string(out), err
-		}
-	}
-	return top + "/dist/apt", nil
-})
+	dir, err := filepath.Abs("../../dist/" + manager)
+	harness.Must(t, err)
+	return dir
+}
 
 // missingTool matches how packaging/packages reports one. Its exit status does not tell, because a failed build can have any.
 var missingTool = regexp.MustCompile(`(?m)^packages: \S+ not found; install`)
@@ -48,12 +55,7 @@ var missingTool = regexp.MustCompile(`(?m)^packages: \S+ not found; install`)
 // offer makes our packages known to apt in the system, as a repository and nothing more.
 func offer(s *system) {
 	s.t.Helper()
-	dir, err := repository()
-	if err != nil && missingTool.MatchString(dir) {
-		s.t.Skip(strings.TrimSpace(dir))
-	} else if err != nil {
-		s.t.Fatalf("%v: %s", err, dir)
-	}
+	dir := repository(s.t, "apt")
 	s.put("/srv", dir)
 	s.run("echo 'deb [trusted=yes] file:/srv/" + filepath.Base(dir) + " stable main' >/etc/apt/sources.list.d/ours.list")
 	update(s, "ours.list")

@@ -3,7 +3,6 @@
 package packages
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -18,15 +17,15 @@ const releaseVersion = "3.2.0+go20261224.083958"
 func releasePackages(t *testing.T, commit string) string {
 	t.Helper()
 	dist := filepath.Join(filepath.Dir(base(t, "bookworm")), "packages-"+commit)
-	if _, err := os.Stat(dist); err == nil {
-		return dist
-	}
-	release.Source(t, commit) // skips without history
-	harness.Require(t, "dh", "mandoc", "apt-ftparchive", "rpmbuild", "createrepo_c")
-	// The recipe takes its version and its list of files from git, so it needs a clone.
-	harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
+	harness.Must(t, harness.Cache(dist, func(partial string) error {
+		release.Source(t, commit) // skips without history
+		harness.Require(t, "dh", "mandoc", "apt-ftparchive", "rpmbuild", "createrepo_c")
+		// The recipe takes its version and its list of files from git, so it needs a clone.
+		harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
 unset ARCH COMMIT GPG_KEY MAKEFLAGS SOURCE_DATE_EPOCH
-make package; rm -rf "$2.new"; mv dist "$2.new"; mv "$2.new" "$2"`, t.TempDir(), commit, dist)
+make package; mv dist/* "$2"`, t.TempDir(), commit, partial)
+		return nil
+	}))
 	return dist
 }
 

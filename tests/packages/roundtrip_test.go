@@ -22,9 +22,9 @@ type transaction struct {
 }
 
 // Three nodes under Pacemaker and load go from the latest release to the working tree and back. With -v, the test
-// reports the pauses; they are meaningful only on an idle machine.
+// reports the pauses; they are meaningful only on an idle machine. It does not run in parallel, because three busy daemons
+// at real-time priority starve the other tests.
 func TestReleaseRoundTrip(t *testing.T) {
-	t.Parallel()
 	harness.Require(t, harness.Long)
 	nodes := releaseCluster(t)
 	startLoad(t, nodes)

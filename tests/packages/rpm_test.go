@@ -18,29 +18,10 @@ func rpmSystem(t *testing.T) *system {
 	harness.Require(t, "rpmbuild", "createrepo_c")
 	const suite = "bookworm rpm"
 	root := base(t, suite)
-	top, err := filepath.Abs("../..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ourRepo := *dist + "/dnf"
-	if *dist == "" {
-		for _, what := range []string{"rpm", "repo"} {
-			harness.Run(t, top+"/packaging/packages", what)
-		}
-		ourRepo = top + "/dist/dnf"
-	}
-	// The C library as rpm names it: what our libraries ask for.
-	libs, _ := filepath.Glob(ourRepo + "/libraries/corosynclib-3*.rpm")
-	requires, err := exec.Command("rpm", append([]string{"-qpR"}, libs...)...).Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	var libc []string
-	for _, r := range strings.Split(string(requires), "\n") {
-		if strings.HasPrefix(r, "lib") && strings.HasSuffix(r, "(64bit)") && !strings.Contains(r, "COROSYNC") && !strings.HasPrefix(r, "libcorosync") {
-			libc = append(libc, r)
-		}
-	}
+	ourRepo := repository(t, "dnf")
+	// What the system's C library provides, as rpm names it.
+	libc := strings.Fields(harness.Run(t, "sh", "-ec", `cd "$0"/usr/lib/*-linux-gnu
+"$(rpm -E %_rpmconfigdir)/elfdeps" --provides ld*.so.? libc.so.6 libdl.so.2 libpthread.so.0 libgcc_s.so.1`, root))
 	fedora := filepath.Join(t.TempDir(), "fedora")
 	build := exec.Command("rpmbuild", "-bb", "--quiet", "--define", "_topdir "+t.TempDir(), "--define", "_rpmdir "+fedora,
 		"--define", "system "+root, "--define", "libc "+strings.Join(libc, " "), "testdata/fedora.spec")
