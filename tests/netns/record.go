@@ -156,7 +156,7 @@ func (c *Cluster) RecordAll(l Load, ids ...int) []*Recorder {
 // Proc is the recorder's process.
 func (r *Recorder) Proc() *Proc { return r.proc }
 
-// StopLoad lets the recorder send one last, marked message and no more.
+// StopLoad lets the recorder send one last, marked message, and another whenever a member joins.
 func (r *Recorder) StopLoad() { r.proc.Signal(unix.SIGUSR1) }
 
 // Leave lets the recorder leave the group and end, and waits for it.
@@ -181,9 +181,10 @@ func (r *Recorder) History() ([]*history.Process, error) {
 // mark is the state of a recording as far as waiting needs it.
 type mark struct {
 	self history.Member
-	fin  map[string]bool // addresses whose last message was delivered
-	view string          // members of the last view
-	last uint64          // deliveries of the present incarnation
+	fin  map[string]string // for each sender, the number of its latest marked message that was delivered
+	sent string            // the number of its own marked message; empty if it will send more
+	view string            // members of the last view
+	last uint64            // deliveries of the present incarnation
 	end  bool
 }
 
@@ -224,11 +225,18 @@ func (m *mark) line(line []byte) {
 	}
 	switch rest[0] {
 	case 'I':
-		*m = mark{fin: map[string]bool{}}
+		*m = mark{fin: map[string]string{}}
 		_, _ = fmt.Sscanf(string(rest), "I %d %d", &m.self.Node, &m.self.PID) // a short line leaves it zero
 	case 'C':
-		if w := strings.Fields(string(rest)); len(w) > 1 {
+		if w := strings.Fields(string(rest)); len(w) == 4 {
 			m.view = w[1]
+			if w[3] != "-" {
+				m.sent = ""
+			}
+		}
+	case 'S':
+		if bytes.HasSuffix(rest, []byte(" 1\n")) {
+			m.sent = strings.Fields(string(rest))[1]
 		}
 	case 'D':
 		m.last++
@@ -237,7 +245,7 @@ func (m *mark) line(line []byte) {
 			return
 		}
 		if w := strings.Fields(string(rest)); len(w) == 8 && w[6] == "1" {
-			m.fin[w[1]+":"+w[2]] = true
+			m.fin[w[1]+":"+w[2]] = w[4]
 		}
 	case 'E':
 		m.end = true
@@ -359,7 +367,7 @@ func (c *Cluster) Settle(d time.Duration) {
 		}
 		for i, r := range live {
 			for _, o := range marks {
-				if !marks[i].fin[o.self.String()] {
+				if o.sent == "" || marks[i].fin[o.self.String()] != o.sent {
 					return fmt.Errorf("%s: the last message of %v has not arrived", r.Node.Name, o.self)
 				}
 			}

@@ -11,6 +11,7 @@
  *   -R  connect again, as a new incarnation, when the daemon goes away
  *
  * SIGUSR2 starts sending. SIGUSR1 stops it, with one last message marked FIN.
+ * Another FIN follows each join, since the new member may have missed the first.
  * SIGTERM leaves the group and ends.
  *
  * Lines, each after a monotonic time in microseconds:
@@ -54,6 +55,7 @@ static struct cpg_name group;
 static uint64_t incarnation, seq, seen;
 static uint32_t self;
 static int joined, fin_sent;
+static int group_grew; /* since the last S line */
 static volatile sig_atomic_t want_send = 1, want_fin, want_end;
 
 static uint64_t now_us(void)
@@ -154,6 +156,10 @@ static void on_confchg(cpg_handle_t h, const struct cpg_name *g,
 	list(l, nl, 1);
 	list(j, nj, 1);
 	fputc('\n', out);
+	if (nj > 0) {
+		group_grew = 1;
+		fin_sent = 0;
+	}
 	for (i = 0; i < nj; i++)
 		if (j[i].nodeid == self && j[i].pid == (uint32_t)getpid())
 			joined = 1;
@@ -260,6 +266,7 @@ static int send_one(cpg_handle_t h, unsigned char *buf, size_t min, size_t max, 
 		announced = seq + 1;
 		announced_inc = incarnation;
 		announced_flags = *flags;
+		group_grew = 0;
 		size = min + (max > min ? next_random() % (max - min + 1) : 0);
 		if (size < sizeof(hd))
 			size = sizeof(hd);
@@ -346,7 +353,7 @@ static void session(cpg_handle_t h, unsigned char *buf, size_t min, size_t max,
 				if (next + 200000 < now_us())
 					next = now_us(); /* do not catch up on a pause */
 			}
-			if (flags)
+			if (flags && !group_grew)
 				fin_sent = 1;
 			/* hear before sending more */
 			if ((seq & 7) == 0) {
