@@ -14,7 +14,8 @@ import (
 )
 
 // The release holds an idle token for longer than silence_timeout, sends no heartbeats and cannot relay. It is the
-// representative of a ring that also has a C node, and is upgraded and rolled back there.
+// representative of a ring that also has a C node, and is upgraded and rolled back there. It is upgraded again before the
+// C node fails, because the release evicts such a node early.
 func TestSilenceTimeoutBesideRelease(t *testing.T) {
 	harness.Admit(t)
 	netns.Need(t, "corosync", "corosync-quorumtool")
@@ -30,7 +31,7 @@ func TestSilenceTimeoutBesideRelease(t *testing.T) {
 	})
 	ring := c.UpAndFormed(formTimeout)
 	c.Node(2).DropInbound(netns.DropRule{From: c.Node(4).IP(0), Percent: 100}) // only node 5 can relay
-	for _, build := range []func(string) string{current, released} {
+	for _, build := range []func(string) string{current, released, current} {
 		time.Sleep(5 * time.Second)
 		installPrograms(t, dir, build)
 		c.Node(1).Exec(current("libcorosync-go/cmd/corosync-cfgtool"), "--replace")
