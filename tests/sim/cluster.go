@@ -389,10 +389,16 @@ func (c *Cluster) Settle() {
 	if !c.runUntil(bound, c.informed) {
 		c.blame(c.outdatedNodes(), "reload", "not all nodes have read their files %v after the last fault", bound)
 	}
+	c.converge(from, bound, true)
+}
+
+// converge waits for one ring, for its clients, and for their last messages. While stalled is set, the stall that the faults
+// have caused can still end in a quarantine: it lasts until the backlog is delivered.
+func (c *Cluster) converge(from clock.Instant, bound time.Duration, stalled bool) {
 	whole := func() bool { return c.formed() && c.turns(from) }
 	if c.runUntil(bound, func() bool { return whole() || c.quarantining() }) && c.quarantining() {
 		c.awaitReadmission()
-		from = c.world.Now()
+		from, stalled = c.world.Now(), false
 		c.runUntil(bound, whole)
 	}
 	if !whole() {
@@ -402,16 +408,25 @@ func (c *Cluster) Settle() {
 	c.healing = c.world.Now().Sub(from)
 	c.whole = true
 	c.log(nil, "whole", "after %v", c.healing)
-	if !c.runUntil(bound, c.assembled) {
+	verdictBy := c.world.Now().Add(verdictDelay)
+	evicted := func() bool { return stalled && c.world.Now() <= verdictBy && c.quarantining() }
+	if !c.runUntil(bound, func() bool { return c.assembled() || evicted() }) {
 		nodes, why := c.apart()
 		c.blame(nodes, "liveness", "clients are not all members %v after the ring has formed: %s", bound, why)
 		return
 	}
 	c.complete = true
 	c.log(nil, "complete", "")
-	if !c.runUntil(bound, c.served) {
+	if !c.runUntil(bound, func() bool { return c.served() || evicted() }) {
 		nodes, why := c.unserved()
 		c.blame(nodes, "liveness", "clients are not served %v after the ring has formed: %s", bound, why)
+		return
+	}
+	if evicted() {
+		c.whole, c.complete = false, false
+		c.awaitReadmission()
+		c.forgetLastMessages()
+		c.converge(c.world.Now(), bound, false)
 		return
 	}
 	c.run(2 * time.Second)

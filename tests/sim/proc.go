@@ -74,6 +74,8 @@ type proc struct {
 	alive   bool
 	// reserving is nil if the daemon waits for its disk.
 	reserving *driver.ReservingStore
+	// writeRefused is set if the disk has refused the last reservation.
+	writeRefused bool
 	// guardian is nil if there is none.
 	guardian *guardian
 	// stopping says that a graceful stop was asked for.

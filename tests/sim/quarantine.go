@@ -5,6 +5,20 @@ import (
 	"time"
 )
 
+// verdictDelay is how long a healed ring may take to quarantine a node for earlier faults. A probe counts as missed that late.
+const verdictDelay = time.Second
+
+// forgetLastMessages makes all clients send a last message again, because an evicted node has missed the first.
+func (c *Cluster) forgetLastMessages() {
+	for _, h := range c.hosts {
+		for _, s := range h.slots {
+			if s.cur != nil {
+				s.cur.fin, s.cur.fins = false, nil
+			}
+		}
+	}
+}
+
 // quarantining reports whether any node is in quarantine.
 func (c *Cluster) quarantining() bool {
 	return slices.ContainsFunc(c.hosts, func(h *host) bool {

@@ -14,7 +14,7 @@ func (p *proc) ringStore() driver.Store {
 		return disk{h}
 	}
 	p.reserving = &driver.ReservingStore{
-		Disk: backgroundDisk{disk{h}}, Offload: p.offloadWrite, Log: p.c.logs(h).Logger("TOTEM"),
+		Disk: backgroundDisk{disk{h}, p}, Offload: p.offloadWrite, Log: p.c.logs(h).Logger("TOTEM"),
 		Inherited: h.proc != p,
 	}
 	return p.reserving
@@ -36,10 +36,13 @@ func (p *proc) offloadWrite(work, then func()) {
 }
 
 // backgroundDisk does not stall the process.
-type backgroundDisk struct{ disk }
+type backgroundDisk struct {
+	disk
+	p *proc
+}
 
 func (d backgroundDisk) Store(seq uint64) error {
-	if d.h.diskErr == nil {
+	if d.p.writeRefused = d.h.diskErr != nil; !d.p.writeRefused {
 		d.h.older, d.h.stored = d.h.stored, seq
 	}
 	return d.h.diskErr
@@ -50,9 +53,9 @@ func (p *proc) awaitsDisk() bool {
 	return p.reserving != nil && (p.reserving.Writing() || p.h.c.faults["disk full"] > 0)
 }
 
-// loseReservation follows a crash. If the ring had outrun the reservation, the host has an old disk.
+// loseReservation follows a crash. If the ring had outrun the reservation of a slow or full disk, the host has an old disk.
 func (p *proc) loseReservation() {
-	if p.reserving != nil && p.reserving.Writing() && p.spy != nil && p.spy.ring.Seq > p.h.stored {
+	if p.reserving != nil && (p.reserving.Writing() || p.writeRefused) && p.spy != nil && p.spy.ring.Seq > p.h.stored {
 		p.c.Plan.OldDisk = true
 		p.c.faults["crash ahead of the ring reservation"]++
 	}
