@@ -20,7 +20,6 @@ func NewAdministeredPlan(seed uint64) Plan {
 		p.Faults["remove node"] = 3 * r.Float64()
 		// Their rules would depend on who has read which file.
 		p.WaitForAll, p.AutoTieBreaker, p.TwoNode, p.LastManStandingMs, p.Expected = false, false, false, 0, 0
-		p.Foreign = nil // what nodes tell of whom they hear is lost where frames are rewritten
 	}
 	if r.IntN(4) == 0 {
 		p.ReplaceEvery = 300 * time.Millisecond

@@ -546,6 +546,7 @@ func (c *Cluster) judgeEnd() {
 			if h.up() {
 				if got := h.proc.value(fmt.Sprintf("runtime.members.%d.status", o.id)); got != "joined" {
 					c.violate("cmap", "%v says that node %d is %q", h, o.id, got)
+					return // a daemon that does not answer would cost a timeout for each pair of nodes
 				}
 			}
 		}

@@ -449,14 +449,14 @@ func swapped(frame []byte) []byte {
 	default:
 		// A C peer does not convert HOLD_CANCEL, so that it means nothing to one of the other order.
 		m = new(wire.HoldCancel)
-		if len(frame) > wire.HoldCancelLen && new(wire.Slice).Parse(frame[wire.HoldCancelLen:], false) {
-			return frame // it would lose its trailer
-		}
 	}
 	if m.Parse(frame) != nil {
 		return frame
 	}
-	return m.AppendForeign(nil)
+	if converted := m.AppendForeign(nil); len(converted) >= len(frame) {
+		return converted
+	}
+	return frame // it would lose its trailer
 }
 
 var errDisk = errors.New("no space left on device")
