@@ -422,14 +422,12 @@ func (c *Cluster) converge(from clock.Instant, bound time.Duration, stalled bool
 		c.blame(nodes, "liveness", "clients are not served %v after the ring has formed: %s", bound, why)
 		return
 	}
-	if evicted() {
+	if c.runUntil(2*time.Second, evicted) {
 		c.whole, c.complete = false, false
 		c.awaitReadmission()
 		c.forgetLastMessages()
 		c.converge(c.world.Now(), bound, false)
-		return
 	}
-	c.run(2 * time.Second)
 }
 
 // assembled says whether every client is a member that sees all others.

@@ -38,7 +38,8 @@
 // # Peers of other kinds
 //
 // Nodes in Plan.Foreign write control frames and the outer header of recovered
-// messages in the other byte order. Messages themselves stay in this machine's:
+// messages in the other byte order, unless they have a trailer.
+// Messages themselves stay in this machine's:
 // each service would have to convert its own, and 3.1's synchronisation messages
 // cannot be converted, so that a ring of real machines of both orders never
 // synchronises, with C nodes or ours. Decoding is tested in wire and ipcmsg.
