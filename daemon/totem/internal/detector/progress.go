@@ -55,10 +55,16 @@ type progress struct {
 // detection is the time that upstream needs to remove a dead node.
 func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
 
-// interval is that of the probes. The window fits into the detection time, unless a node would have to send more than 200
-// probes per second. Beyond ten nodes it grows with the number of paths, as far as the detection time allows.
+// spacing limits a node to 200 probes per second, and the cluster to 2000. Nodes can share a host or an uplink, and probes that
+// overload it would prolong the stall that started them.
+func (c *Config) spacing() time.Duration {
+	return probeSpacing * time.Duration(max(len(c.Nodes), probeGroup)) / probeGroup
+}
+
+// interval is that of the probes. The window fits into the detection time, if the spacing allows that. Beyond ten nodes it
+// grows with the number of paths.
 func (c *Config) interval() time.Duration {
-	least := time.Duration(max(len(c.Nodes), 5)) * probeSpacing
+	least := time.Duration(max(len(c.Nodes), 5)) * c.spacing()
 	return min(max(c.detection()/80, least), time.Duration(max(len(c.Nodes)*len(c.Nodes), 100))*time.Millisecond)
 }
 
@@ -66,7 +72,7 @@ func (c *Config) interval() time.Duration {
 // put a probe for each pair of nodes on the network at once.
 func (c *Config) phase() time.Duration {
 	rank, _ := slices.BinarySearch(c.Nodes, c.Self)
-	return time.Duration(rank-rank%probeGroup) * probeSpacing
+	return time.Duration(rank-rank%probeGroup) * c.spacing()
 }
 
 // deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.

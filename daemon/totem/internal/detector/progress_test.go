@@ -23,12 +23,28 @@ func roundsInStall(cfg Config, rounds int) (times []clock.Instant) {
 	return times
 }
 
+func withShortToken(size int) Config {
+	cfg := Config{Token: time.Second, Consensus: 1200 * ms, Echo: true}
+	for i := range size {
+		cfg.Nodes = append(cfg.Nodes, totem.NodeID(1000*(i+1)))
+	}
+	cfg.Self = cfg.Nodes[0]
+	return cfg
+}
+
+func TestProbeRateOfTheCluster(t *testing.T) {
+	for _, size := range []int{3, 10, 11, 64, 128, totem.MaxNodes} {
+		times := roundsInStall(withShortToken(size), Rounds+1)
+		rate := float64(Rounds*size*(size-1)) / times[Rounds].Sub(times[0]).Seconds()
+		if rate > 2000*1.02 { // the variation of the interval is not quite symmetric
+			t.Errorf("%d nodes send %.0f probes per second", size, rate)
+		}
+	}
+}
+
 func TestProbesAreStaggered(t *testing.T) {
 	for _, size := range []int{3, 10, 11, 64, totem.MaxNodes} {
-		cfg := Config{Token: time.Second, Consensus: 1200 * ms, Echo: true}
-		for i := range size {
-			cfg.Nodes = append(cfg.Nodes, totem.NodeID(1000*(i+1)))
-		}
+		cfg := withShortToken(size)
 		var all []clock.Instant
 		for _, cfg.Self = range cfg.Nodes {
 			times := roundsInStall(cfg, 4)
