@@ -130,7 +130,7 @@ func (r *Recorder) receiveNearMiss(from uint32, a *account) {
 			continue
 		}
 		// Without an outage it is an MTU black hole, which each node confirms at its own pace.
-		if a.Outage == 0 && now.Sub(rec.began) < 2*probeRounds*roundInterval(r.timeouts.Token) || a.Outage != 0 && sameRotation(rec.tokenSeq) {
+		if a.Outage == 0 && now.Sub(rec.began) < 2*probeRounds*r.roundInterval() || a.Outage != 0 && sameRotation(rec.tokenSeq) {
 			r.merge(rec, from, a)
 			return
 		}

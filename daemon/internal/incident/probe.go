@@ -19,8 +19,13 @@ const (
 )
 
 // roundInterval makes a survey last about three token timeouts, and so outlast the detection of a failure.
-func roundInterval(token time.Duration) time.Duration {
-	return min(max(token/48, 10*time.Millisecond), 50*time.Millisecond)
+// A large ring takes longer, so that its members together send at most 2000 probes per second. Concurrent surveys share rounds.
+func (r *Recorder) roundInterval() time.Duration {
+	if len(r.surveyed) > 0 {
+		return r.surveyed[0].survey.interval
+	}
+	const perMember = 1250 * time.Microsecond // 2.5 probes in each round
+	return max(min(r.timeouts.Token/48, 50*time.Millisecond), 10*time.Millisecond, time.Duration(len(r.members))*perMember)
 }
 
 // survey probes the paths to a few peers during one outage.
@@ -146,7 +151,7 @@ func (r *Recorder) startSurvey(o *outage, peers []uint32) {
 	if o.survey != nil || r.env.Network == nil || len(peers) == 0 || len(r.surveyed) >= maxSurveys {
 		return
 	}
-	o.survey = &survey{first: r.round, interval: roundInterval(r.timeouts.Token)}
+	o.survey = &survey{first: r.round, interval: r.roundInterval()}
 	for _, id := range peers {
 		o.survey.paths = append(o.survey.paths, &path{peer: totem.NodeID(id), rejected: r.env.Network.Peer(totem.NodeID(id)).Rejected})
 	}
@@ -180,7 +185,7 @@ func (r *Recorder) probe() {
 		r.endSurvey(o)
 	}
 	if len(r.surveyed) > 0 {
-		r.probeAlarm.Set(r.env.Turns.Now().Add(roundInterval(r.timeouts.Token)))
+		r.probeAlarm.Set(r.env.Turns.Now().Add(r.roundInterval()))
 	}
 }
 
