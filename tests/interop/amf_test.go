@@ -39,14 +39,16 @@ type stage struct {
 	t *testing.T
 }
 
-func (s stage) file(id int) string { return filepath.Join(s.Node(id).Dir(), "says") }
+func (s stage) file(id int) string { return filepath.Join(s.Node(id).Dir(), "log/says") }
 
 func (s stage) says(id int) (list []saying) {
 	b, _ := os.ReadFile(s.file(id))
 	for line := range strings.Lines(string(b)) {
 		pid, text, _ := strings.Cut(strings.TrimSpace(line), " ")
 		n, _ := strconv.Atoi(pid)
-		list = append(list, saying{n, text})
+		if !strings.Contains(text, " do safCsi=") { // tracking callbacks are not ordered with the other nodes' lines
+			list = append(list, saying{n, text})
+		}
 	}
 	return list
 }
@@ -118,7 +120,7 @@ func TestComponent(t *testing.T) {
 	program, libraries := compileOurs(t, "testdata/component.c", "-lSaAmf"), netns.BuildLibraries(t)
 	s := startComponents(t, 3, func(nodes []*netns.Node) string {
 		return amfConf(nodes, "saAmfSGRedundancyModel = 2n\n", "ip {\n10.0.0.100\n}", func(n *netns.Node) string {
-			return fmt.Sprintf("saAmfCompInstantiateCmd = %s\nsaAmfCompCmdEnv {\nSAYS=%s/says\nLD_LIBRARY_PATH=%s\n}\n"+
+			return fmt.Sprintf("saAmfCompInstantiateCmd = %s\nsaAmfCompCmdEnv {\nSAYS=%s/log/says\nLD_LIBRARY_PATH=%s\n}\n"+
 				"saAmfCompRecoveryOnError = component_failover\n"+
 				"safHealthcheckKey = pulse {\nsaAmfHealthcheckPeriod = 100\nsaAmfHealthcheckMaxDuration = 500\n}\nsafHealthcheckKey = own {\n}\n", program, n.Dir(), libraries)
 		})
@@ -153,6 +155,8 @@ func TestComponent(t *testing.T) {
 	}
 	moves("the process dies", signal(1, "KILL"), 2, 3)
 	moves("the process does not answer health checks", signal(2, "USR1"), 3, 1)
+	// A component whose lease ends may get SA_AIS_ERR_LIBRARY or SA_AIS_ERR_TRY_AGAIN before its keeper kills it.
+	revoked, refusal := map[[2]int]bool{{3, pid}: true}, regexp.MustCompile(`^saAmf(Dispatch|Response): [26], not 1$`)
 	old := pid
 	moves("the daemon dies", s.Node(3).Kill, 1, 2)
 	ends(3, old)
@@ -165,7 +169,7 @@ func TestComponent(t *testing.T) {
 	signal(1, "USR2")()
 	pid = s.expect(1, said[1], active)
 
-	old = pid
+	old, revoked[[2]int{1, pid}] = pid, true
 	moves("the node is cut off", func() { s.Partition([]int{1}, []int{2, 3}) }, 2, 3)
 	ends(1, old)
 	said = s.said()
@@ -176,6 +180,7 @@ func TestComponent(t *testing.T) {
 		t.Errorf("it has work that others have: %v", list)
 	}
 	moves("the program unregisters", signal(2, "TERM"), 3, 1)
+	s.expect(2, said[2], "registered")
 	if out := s.Node(2).Exec(netns.BuildGo(t, "libcorosync-go/cmd/corosync-status")); !regexp.MustCompile(`safApp=web +n3 +n1\n`).MatchString(out) {
 		t.Errorf("who does what?\n%s", out)
 	}
@@ -193,9 +198,13 @@ func TestComponent(t *testing.T) {
 	moves("the process dies after that", signal(1, "KILL"), 2, 3)
 	moves("the service ends", func() { s.Node(2).Exec(cfgtool, "--unload", "openais_amf") }, 3, 1)
 	s.expect(2, said[2], "terminated")
+	revoked[[2]int{3, pid}] = true
 	moves("the power is cut", s.Node(3).PowerOff, 1, 0)
 	for id := range s.Nodes {
 		for _, x := range s.says(id + 1) {
+			if revoked[[2]int{id + 1, x.pid}] && refusal.MatchString(x.text) {
+				continue
+			}
 			if strings.Contains(x.text, ", not ") || strings.Contains(x.text, "strange") {
 				t.Errorf("node %d: %s", id+1, x.text)
 			}
@@ -218,7 +227,7 @@ func TestOpenAISComponent(t *testing.T) {
 					"safHealthcheckKey = compInvoked {\nsaAmfHealthcheckPeriod = 600000\n}\n", n.Dir(), libraries)
 			})
 	}, func(n *netns.Node) {
-		script := fmt.Sprintf("exec stdbuf -oL %s >> %s/says 2>&1\n", program, n.Dir())
+		script := fmt.Sprintf("exec stdbuf -oL %s >> %s/log/says 2>&1\n", program, n.Dir())
 		if err := os.WriteFile(filepath.Join(n.Dir(), "start"), []byte(script), 0o644); err != nil {
 			t.Fatal(err)
 		}
