@@ -17,6 +17,7 @@ import (
 
 var (
 	logLine  = regexp.MustCompile(`(?m)^\s+\S+\.go:\d+: (?:skip: )?(.*)`)
+	testLine = regexp.MustCompile(`(?m)^ +\S+_test\.go:\d+: .{0,200}`)
 	seedLine = regexp.MustCompile(`repeat with (SEED=\d+)`)
 )
 
@@ -27,6 +28,8 @@ type results struct {
 	passed  int
 	failed  []string            // commands
 	skipped map[string][]string // tests by reason
+	// excerpts repeats the failures' messages, because a CI system may keep only the end of the output.
+	excerpts []string
 }
 
 func main() {
@@ -66,6 +69,7 @@ func read(in io.Reader, out *log.Logger) results {
 	fail := func(test id) {
 		out.Printf("%s", running[test])
 		if !explained[test] {
+			r.excerpts = append(r.excerpts, excerpt(running[test])...)
 			r.failed = append(r.failed, strings.TrimSpace(lastMatch(seedLine, running[test])+" "+harness.Command("./"+test.Package, test.Test)))
 		}
 		for test.Test != "" { // its parents fail too
@@ -113,6 +117,13 @@ func read(in io.Reader, out *log.Logger) results {
 	return r
 }
 
+// excerpt returns the last messages of a test, without the daemons' logs that follow them.
+func excerpt(output []byte) []string {
+	const maxLines = 20
+	lines := testLine.FindAllString(string(output), -1)
+	return lines[max(0, len(lines)-maxLines):]
+}
+
 func lastMatch(re *regexp.Regexp, text []byte) (last string) {
 	for _, match := range re.FindAllSubmatch(text, -1) {
 		last = string(match[1])
@@ -133,6 +144,9 @@ func (r results) summarize(allowed *regexp.Regexp, out *log.Logger) (ok bool) {
 				unlisted++
 			}
 		}
+	}
+	for _, line := range r.excerpts {
+		out.Print(line)
 	}
 	for _, command := range r.failed {
 		out.Print("FAILED, repeat with: ", command)

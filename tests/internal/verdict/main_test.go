@@ -22,6 +22,7 @@ func TestVerdict(t *testing.T) {
 		{"Pass|Skip", ".* TestSkip: needs a", "not on the list of skips: " + sample + " TestSkip: needs a peer", false},
 		{"Pass|Skip", ".* TestOther: needs a peer", "1 failed", false},
 		{"Pass|Fail", "", "SEED=7 " + harness.Command("./"+sample, "TestFail/7") + "\n1 passed, 1 failed", false},
+		{"Pass|Fail", "", "wrong\nFAILED, repeat with", false},
 		{"Pass|Exit", "", "last words", false},
 	} {
 		events, _ := harness.Try("env", "-u", "SEED", "-u", "FIRST", "go", "tool", "test2json", "-p", sample, executable, "-test.v=test2json", "-test.run", c.run)
