@@ -28,7 +28,7 @@ type account struct {
 	ID uint64 `json:"id"`
 }
 
-// sendDelay lets the services synchronize first, and is the pause between two accounts.
+// sendDelay is the pause between two accounts, and between two attempts to send one.
 const sendDelay = 50 * time.Millisecond
 
 func (r *Recorder) sendSoon() {
@@ -41,6 +41,10 @@ func (r *Recorder) sendSoon() {
 func (r *Recorder) send() {
 	r.sendTimer = nil
 	if r.outage != nil { // its end calls sendSoon
+		return
+	}
+	if len(r.env.Synchronizing()) > 0 { // in a large ring, one account from each member would prolong it
+		r.sendSoon()
 		return
 	}
 	for _, rec := range slices.Backward(r.records) {

@@ -113,6 +113,17 @@ func TestStallNamesTheNodeAtFault(t *testing.T) {
 	}
 }
 
+func TestAccountsWaitForSynchronization(t *testing.T) {
+	s := (&scripted{syncing: []totem.NodeID{3}}).start()
+	if s.runFor(60); len(s.sent) > 0 {
+		t.Errorf("sent during synchronization: %s", s.sent)
+	}
+	s.syncing = nil
+	if s.runFor(1); len(s.sent) == 0 {
+		t.Error("sent no account afterwards")
+	}
+}
+
 func TestBusyRingIsNotStalled(t *testing.T) {
 	s := (&scripted{laggard: 3, received: 1000, newest: 1000}).start()
 	if s.runFor(60); len(s.records) != 1 {
