@@ -42,13 +42,43 @@ func TestProbeRateOfTheCluster(t *testing.T) {
 	}
 }
 
+func TestStallsThatStartProbes(t *testing.T) {
+	const stalls = 100
+	for _, c := range []struct {
+		nodes        int
+		stall, pause time.Duration
+		tolerated    int
+	}{
+		{10, 310 * ms, time.Hour, 0},
+		{128, 290 * ms, 0, stalls},
+		{128, 10 * time.Second, 200 * time.Second, stalls},
+		{128, 9 * time.Second, time.Second, 4},
+		{128, 41 * time.Second, time.Hour, 0},
+	} {
+		cfg, d, now := withShortToken(c.nodes), new(Detector), start
+		cfg.Token, cfg.Consensus = 80*time.Second, 96*time.Second
+		d.Configure(cfg)
+		d.Progress(now, false)
+		count := 0
+		for ; count < stalls && d.NextRound(now) > now.Add(c.stall); count++ {
+			now = now.Add(c.stall)
+			d.Progress(now, true)
+			now = now.Add(c.pause)
+			d.Progress(now, false)
+		}
+		if count != c.tolerated {
+			t.Errorf("%+v: probes start after %d stalls", c, count)
+		}
+	}
+}
+
 func TestProbesAreStaggered(t *testing.T) {
 	for _, size := range []int{3, 10, 11, 64, totem.MaxNodes} {
 		cfg := withShortToken(size)
 		var all []clock.Instant
 		for _, cfg.Self = range cfg.Nodes {
 			times := roundsInStall(cfg, 4)
-			if delay := times[0].Sub(start) - probeAfter; delay >= cfg.interval() || size <= 10 && delay != 0 {
+			if delay := times[0].Sub(start) - max(probeAfter, cfg.tolerance()); delay >= cfg.interval() || size <= 10 && delay != 0 {
 				t.Errorf("%d nodes: node %d starts %v late", size, cfg.Self, delay)
 			}
 			all = append(all, times...)
