@@ -4,6 +4,7 @@ package netns
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 	"text/tabwriter"
@@ -135,7 +136,11 @@ func TestLargeRing(t *testing.T) {
 		nodes  int
 		within time.Duration
 	}{{64, 20 * time.Second}, {128, time.Minute}} {
-		c := New(t, Options{Nodes: ring.nodes, TokenMS: 3000, Daemon: GoDaemon(t), Totem: []KV{{Key: "token_coefficient", Value: "0"}}})
+		totem := []KV{{Key: "token_coefficient", Value: "0"}}
+		if ring.nodes > 32*runtime.NumCPU() { // the default rate of JOINs would starve daemons for longer than the token timeout
+			totem = append(totem, KV{Key: "send_join", Value: "1000"})
+		}
+		c := New(t, Options{Nodes: ring.nodes, TokenMS: 3000, Daemon: GoDaemon(t), Totem: totem})
 		ready := func(nodes []*Node, begin time.Time) time.Duration {
 			var last time.Time
 			c.Eventually(5*ring.within, func() (err error) {
