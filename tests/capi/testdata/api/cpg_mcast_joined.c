@@ -1,6 +1,5 @@
-#include <glob.h>
-
 #include "api_cpg.h"
+#include "stop.h"
 
 static void use(HANDLE h)
 {
@@ -48,36 +47,6 @@ static void whole(cpg_handle_t h, size_t len)
 }
 
 /*
- * SIGSTOP is asynchronous. A daemon that still took requests could stop before it has read their notification bytes. The
- * socket would then fill before the ring, and block the sender. So this waits for each thread.
- */
-static void stop_daemon(pid_t pid)
-{
-	char pattern[64], state;
-	glob_t threads;
-	size_t i;
-
-	kill(pid, SIGSTOP);
-	snprintf(pattern, sizeof pattern, "/proc/%d/task/*/stat", (int)pid);
-	if (glob(pattern, 0, NULL, &threads) != 0) {
-		printf("no threads in %s\n", pattern);
-		kill(pid, SIGCONT);
-		exit(1);
-	}
-	for (i = 0; i < threads.gl_pathc;) {
-		FILE *f = fopen(threads.gl_pathv[i], "r");
-
-		if (f != NULL && fscanf(f, "%*d (%*[^)]) %c", &state) == 1 && state != 'T')
-			nap(1);
-		else
-			i++;
-		if (f != NULL)
-			fclose(f);
-	}
-	globfree(&threads);
-}
-
-/*
  * The daemon is stopped, so the queue gets full. Over coroipc it answers each message, so it is not stopped: there the queue
  * gets full as nobody reads what comes. That takes hundreds of megabytes, hence the larger messages.
  */
@@ -105,7 +74,7 @@ static void full(void)
 	if (answered)
 		v.iov_len = sizeof text;
 	else
-		stop_daemon(daemon_of(fd));
+		stop_process(daemon_of(fd));
 	while (((rc = cpg_mcast_joined(h, CPG_TYPE_AGREED, &v, 1)) == CS_OK || (answered && rc == CS_ERR_TRY_AGAIN && n <= 100)) && n < 100000)
 		if (rc == CS_OK)
 			n++;

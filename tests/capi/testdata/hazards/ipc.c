@@ -1,7 +1,7 @@
 /* What a connection is made of, and what becomes of it when something is in its way; one scene per mode (argv[1]). */
 #include "common.h"
 
-#include <glob.h>
+#include "../api/stop.h"
 
 static cpg_handle_t cpg;
 static struct cpg_name group = { 3, "ipc" };
@@ -201,31 +201,6 @@ static void cancel_in(void *(*f)(void *))
 	usleep(50000);
 	CHECK(pthread_cancel(thread) == 0);
 	CHECK(pthread_join(thread, &result) == 0 && result == PTHREAD_CANCELED);
-}
-
-/* SIGSTOP is asynchronous: on a busy machine, threads can serve requests after kill has returned. */
-static void stop_process(pid_t pid)
-{
-	char pattern[64], state;
-	glob_t threads;
-	int running;
-
-	CHECK(kill(pid, SIGSTOP) == 0);
-	snprintf(pattern, sizeof(pattern), "/proc/%d/task/*/stat", (int)pid);
-	do {
-		usleep(1000);
-		running = 0;
-		CHECK(glob(pattern, 0, NULL, &threads) == 0);
-		for (size_t i = 0; i < threads.gl_pathc; i++) {
-			FILE *f = fopen(threads.gl_pathv[i], "r");
-
-			if (f == NULL)
-				continue; /* the thread has exited */
-			running += fscanf(f, "%*d (%*[^)]) %c", &state) == 1 && state != 'T';
-			fclose(f);
-		}
-		globfree(&threads);
-	} while (running);
 }
 
 /* Threads are cancelled that wait for a daemon which does not answer; afterwards everybody gets the right answers. */
