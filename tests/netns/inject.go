@@ -14,6 +14,9 @@ import (
 func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 	c.t.Helper()
 	c.logf("fault: %v", f)
+	if f.Kind == fault.Partition && len(f.Groups) == 0 || f.Kind == fault.Cut && (f.Peer < 1 || f.Peer > len(c.Nodes)) {
+		c.t.Fatalf("cannot inject %v: Partition needs Groups, and Cut a Peer from 1 to %d", f, len(c.Nodes))
+	}
 	if f.Kind == fault.Partition {
 		c.Partition(f.Groups...)
 		return atOnce(c.Heal)

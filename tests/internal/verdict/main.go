@@ -69,7 +69,7 @@ func read(in io.Reader, out *log.Logger) results {
 	fail := func(test id) {
 		out.Printf("%s", running[test])
 		if !explained[test] {
-			r.excerpts = append(r.excerpts, excerpt(running[test])...)
+			r.excerpts = slices.Concat(r.excerpts, []string{test.Package + " " + test.Test + " failed:"}, excerpt(running[test]))
 			r.failed = append(r.failed, strings.TrimSpace(lastMatch(seedLine, running[test])+" "+harness.Command("./"+test.Package, test.Test)))
 		}
 		for test.Test != "" { // its parents fail too
@@ -150,6 +150,9 @@ func (r results) summarize(allowed *regexp.Regexp, out *log.Logger) (ok bool) {
 	}
 	for _, command := range r.failed {
 		out.Print("FAILED, repeat with: ", command)
+	}
+	if r.passed+len(r.failed) == 0 {
+		out.Print("FAILED: no test was selected, or all were skipped")
 	}
 	out.Printf("%d passed, %d failed, %d skipped", r.passed, len(r.failed)+unlisted, skipped-unlisted)
 	return r.passed > 0 && len(r.failed)+unlisted == 0

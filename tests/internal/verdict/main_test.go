@@ -17,7 +17,7 @@ func TestVerdict(t *testing.T) {
 		ok              bool
 	}{
 		{"Pass", "", "1 passed, 0 failed, 0 skipped", true},
-		{"Nothing", "", "0 passed", false},
+		{"Nothing", "", "no test was selected, or all were skipped\n0 passed", false},
 		{"Pass|Skip", "# comment\n\n.* TestSkip: needs a peer\r\n", "1 passed, 0 failed, 1 skipped", true},
 		{"Pass|Skip", ".* TestSkip: needs a", "not on the list of skips: " + sample + " TestSkip: needs a peer", false},
 		{"Pass|Skip", ".* TestOther: needs a peer", "1 failed", false},
