@@ -43,15 +43,15 @@ func (r *Recorder) send() {
 	if r.outage != nil { // its end calls sendSoon
 		return
 	}
-	if len(r.env.Synchronizing()) > 0 { // in a large ring, one account from each member would prolong it
-		r.sendSoon()
-		return
-	}
 	for _, rec := range slices.Backward(r.records) {
 		nearMiss := rec.Kind == ipcmsg.IncidentNearMiss
 		if nearMiss && (rec.Basis.From != r.ring.Seq || rec.began == 0) ||
 			!slices.ContainsFunc(rec.Basis.Untold, func(id uint32) bool { return has(r.members, id) }) {
 			continue
+		}
+		if len(r.env.Synchronizing()) > 0 { // in a large ring, one account from each member would prolong it
+			r.sendSoon()
+			return
 		}
 		a := account{
 			ID: rec.ID, From: rec.Basis.From, To: rec.Basis.To, Final: !rec.Pending, Time: rec.Time, Outage: rec.Outage, Facts: rec.Basis.Own,
