@@ -11,6 +11,9 @@ import (
 // forgiveness is the inverse of the share of time for which a node may stall the ring in the long run.
 const forgiveness = 20
 
+// decay returns how much of some stalled time still counts later.
+func decay(stalled, elapsed time.Duration) time.Duration { return max(stalled-elapsed/forgiveness, 0) }
+
 // budget is the debt that leads to a quarantine. One failure stays within it.
 func (c *Config) budget() time.Duration { return max(c.detection()+grace, 10*time.Second) }
 
@@ -37,7 +40,7 @@ type record struct {
 }
 
 func (r *record) debtAt(now clock.Instant) time.Duration {
-	return max(r.debt-now.Sub(r.chargedAt)/forgiveness, 0)
+	return decay(r.debt, now.Sub(r.chargedAt))
 }
 
 // charge adds time of the stall that began at from.

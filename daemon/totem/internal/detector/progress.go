@@ -112,7 +112,7 @@ func (d *Detector) tolerate(now clock.Instant) {
 	if elapsed := now.Sub(p.since); p.since != 0 && !p.idle && elapsed >= probeAfter {
 		p.tolerated = min(p.tolerated+elapsed, d.cfg.tolerance())
 	} else {
-		p.tolerated = max(p.tolerated-elapsed/forgiveness, 0)
+		p.tolerated = decay(p.tolerated, elapsed)
 	}
 }
 
