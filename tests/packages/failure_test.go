@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/release"
 )
 
 // failAt puts a program that fails at a step of the hand-over in the place of the daemon's executable.
@@ -51,9 +52,9 @@ func TestFailedLiveUpgrade(t *testing.T) {
 	}
 
 	// The release's postinst requests a restart.
-	offerRelease(s)
+	version := offerRelease(s, release.Second)
 	failAt(s, "cannot restore")
-	upgradeFails(s, "apt-get install -y --allow-downgrades corosync=1:"+releaseVersion, "has no such thing")
+	upgradeFails(s, "apt-get install -y --allow-downgrades corosync=1:"+version, "has no such thing")
 	s.await("end of the restart block", 20*time.Second, func() bool {
 		return s.run("systemctl show -P RefuseManualStop corosync") == "no\n"
 	})

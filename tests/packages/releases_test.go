@@ -10,8 +10,8 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-// releaseVersion is the package version of release.Second.
-const releaseVersion = "3.2.0+go20261224.083958"
+// packageVersions are those of the releases that support live upgrades.
+var packageVersions = map[string]string{release.Second: "3.2.0+go20261224.083958", release.Latest: "3.2.0+go20261228.085040"}
 
 // releasePackages returns the dist directory of `make package` for a released commit. It is cached beside the base systems.
 func releasePackages(t *testing.T, commit string) string {
@@ -29,12 +29,13 @@ make package; mv dist/* "$2"`, t.TempDir(), commit, partial)
 	return dist
 }
 
-// offerRelease adds the repository of release.Second to apt's sources.
-func offerRelease(s *system) {
+// offerRelease adds the repository of a release to apt's sources, and returns its package version.
+func offerRelease(s *system, commit string) string {
 	s.t.Helper()
-	s.put("/srv/release", releasePackages(s.t, release.Second)+"/apt")
-	s.run("echo 'deb [trusted=yes] file:/srv/release/apt stable main' >/etc/apt/sources.list.d/release.list")
+	s.put("/srv/"+commit, releasePackages(s.t, commit)+"/apt")
+	s.run("echo 'deb [trusted=yes] file:/srv/" + commit + "/apt stable main' >/etc/apt/sources.list.d/release.list")
 	update(s, "release.list")
+	return packageVersions[commit]
 }
 
 // buildGo builds a main package of the working tree under the given name.

@@ -23,15 +23,17 @@ func TestAptRollback(t *testing.T) {
 	t.Parallel()
 	harness.Require(t, harness.Long)
 	s := runningNode(t)
-	offerRelease(s)
 	const upgrade = "apt-get -y upgrade && apt-get -y dist-upgrade"
 	undo, head := documented(t, "apt: undo a rollback"), s.run("corosync -v")
 
-	upgradeLive(s, "VERSION="+releaseVersion+documented(t, "apt: to an earlier release"))
-	expect(s, s.run("dpkg-query -W corosync corosync-plugin"), "\t1:"+releaseVersion, "\t"+releaseVersion)
-	keepsVersions(s, upgrade)
-	upgradeLive(s, undo)
-	expect(s, s.run("corosync -v"), head)
+	for _, commit := range release.LiveUpgradable() {
+		releaseVersion := offerRelease(s, commit)
+		upgradeLive(s, "VERSION="+releaseVersion+documented(t, "apt: to an earlier release"))
+		expect(s, s.run("dpkg-query -W corosync corosync-plugin"), "\t1:"+releaseVersion, "\t"+releaseVersion)
+		keepsVersions(s, upgrade)
+		upgradeLive(s, undo)
+		expect(s, s.run("corosync -v"), head)
+	}
 
 	version := distribution(s)
 	swap(s, "VERSION="+version+documented(t, "apt: to the distribution's corosync"), theirs)
@@ -56,7 +58,8 @@ func TestDnfRollback(t *testing.T) {
 	s.run("systemctl restart corosync")
 	online(s, "n1")
 	writeCheckpoint(s)
-	const upgrade, variables = "dnf -y upgrade && dnf -y distro-sync", "REPO='ours*' VERSION=" + releaseVersion
+	releaseVersion := packageVersions[release.Second]
+	upgrade, variables := "dnf -y upgrade && dnf -y distro-sync", "REPO='ours*' VERSION="+releaseVersion
 	undo, head := variables+documented(t, "dnf: undo a rollback"), s.run("corosync -v")
 
 	upgradeLive(s, variables+documented(t, "dnf: to an earlier release"))

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
+	"github.com/corosync-go/corosync/tests/release"
 )
 
 // transaction is one run of apt. Times are microseconds of the monotonic clock, as in a recording.
@@ -21,19 +22,29 @@ type transaction struct {
 	begin, end int64
 }
 
-// Three nodes under Pacemaker and load go from the latest release to the working tree and back. With -v, the test
+// Three nodes under Pacemaker and load go from each release to the working tree and back. With -v, the test
 // reports the pauses; they are meaningful only on an idle machine. It does not run in parallel, because three busy daemons
 // at real-time priority starve the other tests.
 func TestReleaseRoundTrip(t *testing.T) {
 	harness.Require(t, harness.Long)
-	nodes := releaseCluster(t)
+	for _, commit := range release.LiveUpgradable() {
+		t.Run(commit, func(t *testing.T) { roundTrip(t, commit) })
+	}
+}
+
+func roundTrip(t *testing.T, commit string) {
+	t.Helper()
+	nodes, releaseVersion, upgrade := releaseCluster(t, commit), packageVersions[commit], upgradeLive
+	if commit == release.Second {
+		upgrade = func(n *system, commands string) { upgradeFromRelease(n, commands, nodes) }
+	}
 	startLoad(t, nodes)
 	var transactions []transaction
 	for _, step := range []struct {
 		name, commands string
 		run            func(*system, string)
 	}{
-		{"upgrade", documented(t, "Live upgrade"), func(n *system, commands string) { upgradeFromRelease(n, commands, nodes) }},
+		{"upgrade", documented(t, "Live upgrade"), upgrade},
 		{"rollback", "VERSION=" + releaseVersion + documented(t, "apt: to an earlier release"), upgradeLive},
 	} {
 		for _, n := range nodes {
@@ -66,7 +77,7 @@ func TestReleaseRoundTrip(t *testing.T) {
 	}
 }
 
-// upgradeFromRelease upgrades a node with a connected checkpoint client. Under its own unit, the release's service
+// upgradeFromRelease upgrades a node with a connected checkpoint client. Under its own unit, release.Second's service
 // cannot transfer clients. It must keep serving, and follow once the client is stopped, as the manual describes.
 func upgradeFromRelease(n *system, commands string, nodes []*system) {
 	n.t.Helper()
@@ -83,13 +94,13 @@ func upgradeFromRelease(n *system, commands string, nodes []*system) {
 	startCheckpointer(n)
 }
 
-func releaseCluster(t *testing.T) []*system {
+func releaseCluster(t *testing.T, commit string) []*system {
 	t.Helper()
 	net := newNetwork(t)
 	nodes := make([]*system, 3)
 	for i := range nodes {
 		n := start(t, "bookworm", fmt.Sprint("n", i+1), net)
-		offerRelease(n)
+		offerRelease(n, commit)
 		stopCluster(n)
 		n.run("apt-get install -y corosync corosync-plugin")
 		offer(n)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/release"
 )
 
 // mockNode sets up, in the current directory, a systemd node with a running daemon (process 7) and five services, of
@@ -91,15 +92,15 @@ func TestMaintainerScripts(t *testing.T) {
 		{"aborted", postinst, "abort-upgrade 1", "", "", ""},
 		{"policy forbids", postinst, upgrade, "mock policy-rc.d 'exit 101'", "", "policy-rc.d forbids"},
 		{"policy allows", postinst, upgrade, "mock policy-rc.d 'exit 104'", daemon, "without a restart"},
-		{"downgrade", "corosync.postrm", "upgrade 1:" + releaseVersion, "failing", daemon, reason},
-		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + releaseVersion, "sysv", daemon, "warning"},
+		{"downgrade", "corosync.postrm", "upgrade 1:" + packageVersions[release.Second], "failing", daemon, reason},
+		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + packageVersions[release.Second], "sysv", daemon, "warning"},
 		{"no downgrade", "corosync.postrm", "upgrade 1:3.2.0+go20990101.000000", "", "", ""},
 		{"services", plugin, upgrade, "", daemon, "plugin: openais_amf openais_ckpt openais_evt\n"},
 		{"services up to date", plugin, upgrade, "ln -sf corosync-plugin proc/8/exe", "", ""},
 		{"services fail", plugin, upgrade, "failing", daemon, reason},
 		{"services unknown", plugin, upgrade, "cmap_error CS_ERR_LIBRARY", "", "CS_ERR_LIBRARY"},
 		{"services in a chroot", plugin, upgrade, "chrooted", "", ""},
-		{"services downgrade", "corosync-plugin.postrm", "upgrade " + releaseVersion, "", service, "openais_amf would disconnect"},
+		{"services downgrade", "corosync-plugin.postrm", "upgrade " + packageVersions[release.Second], "", service, "openais_amf would disconnect"},
 		{"notifyd", notifyd, upgrade, "", "restart corosync-notifyd.service", ""},
 		{"notifyd on a stopped node", notifyd, upgrade, "touch inactive", "", ""},
 		{"notifyd installed on a stopped node", notifyd, "configure", "touch inactive", "", ""},
