@@ -106,3 +106,20 @@ func TestLossyNodeOfMany(t *testing.T) {
 	s.Duration, s.Traffic.Interval = time.Minute, time.Second
 	available(t, s)
 }
+
+// Beyond ten nodes the probes start later. The drawn scenarios are smaller.
+func TestFaultyNodeOfTwelve(t *testing.T) {
+	harness.Require(t, harness.Long)
+	t.Parallel()
+	for _, cNodes := range [][]int{nil, {1}} {
+		for _, f := range []fault.Fault{
+			{Kind: fault.Loss, Node: 3, Percent: 30},
+			{Kind: fault.Delay, Node: 3, Delay: 150 * time.Millisecond},
+			{Kind: fault.Flap, Node: 3, Period: 3 * time.Second, Down: 1500 * time.Millisecond},
+		} {
+			s := fiveMinutes(1, 12, 3000, f)
+			s.CNodes, s.Duration, s.Traffic.Interval = cNodes, 2*time.Minute, 400*time.Millisecond
+			available(t, s)
+		}
+	}
+}
