@@ -33,7 +33,6 @@ func TestReleaseRoundTrip(t *testing.T) {
 }
 
 func roundTrip(t *testing.T, commit string) {
-	t.Helper()
 	nodes, releaseVersion, upgrade := releaseCluster(t, commit), packageVersions[commit], upgradeLive
 	if commit == release.Second {
 		upgrade = func(n *system, commands string) { upgradeFromRelease(n, commands, nodes) }
@@ -68,7 +67,7 @@ func roundTrip(t *testing.T, commit string) {
 	}
 	var operations string
 	for _, n := range nodes {
-		log := n.run("journalctl -o cat -t corosync | grep -E 'Process [0-9]+ .* ms'")
+		log := n.run("journalctl -o cat -t corosync | grep -E '[Pp]rocess [0-9]+ .* ms'")
 		t.Logf("%s: pauses logged by the daemon: %s", n.name, strings.Join(regexp.MustCompile(`[0-9.]+ ms`).FindAllString(log, -1), ", "))
 		operations += n.run("journalctl -o cat -u pacemaker | sed -nE 's/.*Result of (start|stop) operation for work .*/\\1/p'")
 	}
