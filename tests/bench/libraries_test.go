@@ -16,12 +16,12 @@ import (
 // firstCalls is how many fresh processes make a first call with each of the libraries.
 const firstCalls = 20
 
-// firstCall is that row's name, and firstCallLimit what it may take, in microseconds: the median, on either daemon. The C
-// daemon alone needs the larger part of it to make a connection.
-const (
-	firstCall      = "first call"
-	firstCallLimit = 5000
-)
+// firstCall is that row's name.
+const firstCall = "first call"
+
+// firstCallLimit is the most that it may take on each daemon, as a multiple of the time with Debian's libraries. The C
+// daemon takes longer to accept a connection, so the library's share is smaller.
+var firstCallLimit = map[string]float64{"Go": 2, "C": 1.1}
 
 // libraryRow is one kind of measurement of the libraries.
 type libraryRow struct {
@@ -105,8 +105,8 @@ func TestLibraries(t *testing.T) {
 				}
 			}
 			for _, r := range tab.rows {
-				if r.name == firstCall && r.g > firstCallLimit {
-					t.Errorf("%s: %.0f us", r.name, r.g)
+				if r.name == firstCall && 1/r.ratio > firstCallLimit[d.name] {
+					t.Errorf("%s: %.2f times as long as with Debian's libraries, want at most %v", r.name, 1/r.ratio, firstCallLimit[d.name])
 				}
 			}
 			tab.report(t, s)
