@@ -73,11 +73,11 @@ compat-baseline: modules ## record the public interfaces of a new release: RELEA
 # A signal ends each run, because before Go 1.27 a duration in -fuzztime can fail a healthy target (go.dev/issue/75804).
 fuzz-limit = $(if $(filter %x,$(FUZZTIME)),-fuzztime $(FUZZTIME),-exec 'timeout --foreground --preserve-status -s INT $(FUZZTIME)')
 fuzz: ## each fuzz target for FUZZTIME: one number and unit, as in 10s (the default) or 5m, or a count, as in 1000x
-	@for p in $(call packages,^func Fuzz,daemon lcr libcorosync-go packaging tests); do \
+	@failed=; for p in $(call packages,^func Fuzz,daemon lcr libcorosync-go packaging tests); do \
 	  for f in $$(sed -n 's/^func \(Fuzz[[:alnum:]_]*\).*/\1/p' $$p*_test.go); do \
 	    echo "$(GO) test -run ^$$ -fuzz ^$$f\$$ $(fuzz-limit) -fuzzminimizetime 1s $$p"; \
-	    $(GO) test -run '^$$' -fuzz "^$$f\$$" $(fuzz-limit) -fuzzminimizetime 1s $$p || exit 1; \
-	  done; done
+	    $(GO) test -run '^$$' -fuzz "^$$f\$$" $(fuzz-limit) -fuzzminimizetime 1s $$p || failed="$$failed $$p$$f"; \
+	  done; done; if [ -n "$$failed" ]; then echo "fuzz: failed:$$failed"; exit 1; fi
 
 sim: SEEDS := $(or $(SEEDS),2000)
 sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults)
