@@ -81,7 +81,7 @@ func (d *Decompressor) inflate(room, src []byte) (int, error) {
 // bytes cost the time and memory of a block of 900,000.
 func (d *Decompressor) unbzip2(room, src []byte) (int, error) {
 	const header, block = 4, "1AY&SY"
-	if len(src) < header || bytes.Contains(src[header+1:], []byte(block)) { // a second stream
+	if len(src) <= header || bytes.Contains(src[header+1:], []byte(block)) { // a second stream
 		return 0, ErrCorrupt
 	}
 	d.copy = append(d.copy[:0], src...)
@@ -94,7 +94,11 @@ func (d *Decompressor) unbzip2(room, src []byte) (int, error) {
 	} else {
 		d.bzip2.Reset(&d.in)
 	}
-	return readAll(room, d.bzip2)
+	n, err := readAll(room, d.bzip2)
+	if err != nil {
+		d.bzip2 = nil // Reset keeps the unread part of a block, which would corrupt later messages
+	}
+	return n, err
 }
 
 func (d *Decompressor) unzstd(room, src []byte) (int, error) {
