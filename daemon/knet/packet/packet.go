@@ -237,6 +237,9 @@ func ParsePing(p []byte) (PingHeader, error) {
 		Seq:   binary.BigEndian.Uint16(p[23:]),
 		Timed: p[25] == 1, Expands: p[5] == 1, Relays: relays, Incarnation: incarnation,
 	}
+	if h.Expands {
+		h.Time &= 1<<63 - 1 // this layout has no sign, but a damaged time can overflow
+	}
 	switch {
 	case h.Link >= MaxLinks:
 		return h, ErrLink
