@@ -69,6 +69,8 @@ var failureMutants = []codeMutant{
 		{"	if len(v.Failed) > 0 {", "	if len(v.Failed) > 0 && !MUTANT {"}}},
 	{name: "a short silence is enough", file: fileSuspicion, by: "TestShortPause", edits: []edit{
 		{"if reached(silentFrom.Add(s.timeout)) &&", "if (MUTANT || reached(silentFrom.Add(s.timeout))) &&"}}},
+	{name: "restarts use up the tolerance", file: fileOperational, by: "TestRollingRestartStartsNoProbes", edits: []edit{
+		{"m.detector.Changed(", "m.detector.Changed(MUTANT || "}}},
 	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
 		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{

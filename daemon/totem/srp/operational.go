@@ -41,6 +41,9 @@ func (m *Machine) enterOperational() {
 
 	m.detector.Installed(m.now, m.members.newMemb, m.members.failed)
 	m.detector.Members(m.members.newMemb, m.recovery.trans)
+	if len(joined)+len(left) > 0 {
+		m.detector.Changed(!m.members.leavers.hasAll(left))
+	}
 	m.forecast.installed(m.members.newMemb)
 	m.order.installQueue()
 	m.recovery.end(m.members.ring)

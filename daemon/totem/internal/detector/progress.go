@@ -37,8 +37,7 @@ type progress struct {
 	idle  bool
 	// catchingUp is set from the first progress after a stall to the second.
 	catchingUp bool
-	// tolerated is the part of the tolerance that earlier stalls have used up.
-	tolerated time.Duration
+	tolerated  tolerated
 
 	probeUntil clock.Instant
 	firstAt    clock.Instant // when the first round is due; 0 while none is needed
@@ -77,12 +76,6 @@ func (c *Config) phase() time.Duration {
 	return time.Duration(rank-rank%probeGroup) * c.spacing()
 }
 
-// tolerance is the time that stalls may add up to before probes start. It is 0 up to ten nodes. In a large ring, even a healthy
-// membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
-func (c *Config) tolerance() time.Duration {
-	return max(min(10*c.interval()-time.Second, c.Token/2), 0)
-}
-
 // deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.
 func (c *Config) deadline() time.Duration {
 	return c.detection() + max(grace, grace/2+c.interval()*5/4)
@@ -101,18 +94,9 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 	}
 	// The first progress covers what was waiting before a stall, but not what clients have sent during it.
 	if p.catchingUp = !p.catchingUp && !idle && p.stallTo == now; !p.catchingUp {
-		d.tolerate(now)
+		elapsed := now.Sub(p.since)
+		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= probeAfter)
 		p.since, p.idle = now, idle
-	}
-}
-
-// tolerate accounts for the time since the last progress.
-func (d *Detector) tolerate(now clock.Instant) {
-	p := &d.progress
-	if elapsed := now.Sub(p.since); p.since != 0 && !p.idle && elapsed >= probeAfter {
-		p.tolerated = min(p.tolerated+elapsed, d.cfg.tolerance())
-	} else {
-		p.tolerated = decay(p.tolerated, elapsed)
 	}
 }
 
@@ -127,7 +111,7 @@ func (d *Detector) stallsAt() clock.Instant {
 	if d.progress.idle {
 		return d.progress.since.Add(max(d.cfg.Token/2, 2*d.cfg.Hold))
 	}
-	return d.progress.since.Add(max(probeAfter, d.cfg.tolerance()-d.progress.tolerated))
+	return d.progress.since.Add(max(probeAfter, d.cfg.tolerance()-d.progress.tolerated.used))
 }
 
 func (d *Detector) countStall(now clock.Instant) {

@@ -1,0 +1,31 @@
+package detector
+
+import "time"
+
+// tolerance is the time that stalls may add up to before probes start. It is 0 up to ten nodes. In a large ring, even a healthy
+// membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
+func (c *Config) tolerance() time.Duration {
+	return max(min(10*c.interval()-time.Second, c.Token/2), 0)
+}
+
+// tolerated is the account of the stalls that count against the tolerance.
+type tolerated struct {
+	used time.Duration
+	// changed and failed are set if, since the last progress, the membership has changed and a member has failed.
+	changed, failed bool
+}
+
+// Changed reports a ring with other members than the last. failed says that one has left without an announcement.
+func (d *Detector) Changed(failed bool) {
+	t := &d.progress.tolerated
+	t.changed, t.failed = true, t.failed || failed
+}
+
+// add accounts for the time since the last progress. Starts and announced exits explain a stall, so probes would find nothing.
+func (t *tolerated) add(c *Config, elapsed time.Duration, stalled bool) {
+	if stalled && (!t.changed || t.failed) {
+		*t = tolerated{used: min(t.used+elapsed, c.tolerance())}
+	} else {
+		*t = tolerated{used: decay(t.used, elapsed)}
+	}
+}
