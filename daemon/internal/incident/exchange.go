@@ -39,7 +39,7 @@ func (r *Recorder) sendSoon() {
 
 // send multicasts the newest account that a member lacks. The next follows when this one has been delivered.
 func (r *Recorder) send() {
-	r.sendTimer = nil
+	r.sendTimer, r.heldBack = nil, false
 	if r.outage != nil { // its end calls sendSoon
 		return
 	}
@@ -50,7 +50,7 @@ func (r *Recorder) send() {
 			continue
 		}
 		if len(r.env.Synchronizing()) > 0 { // in a large ring, one account from each member would prolong it
-			r.sendSoon()
+			r.heldBack = true
 			return
 		}
 		a := account{

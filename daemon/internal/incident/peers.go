@@ -33,6 +33,9 @@ func (r *Recorder) peer(id uint32) *peerState {
 
 // Tick looks for faults that interrupt no ring. It is called every second or two.
 func (r *Recorder) Tick() {
+	if r.heldBack {
+		r.sendSoon()
+	}
 	if r.env.Network == nil || r.members == nil || r.run.State == stateReplaced {
 		return
 	}

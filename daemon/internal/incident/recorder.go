@@ -76,6 +76,7 @@ type Recorder struct {
 	quorum    quorumState
 	peers     map[uint32]*peerState
 	sendTimer clock.Timer
+	heldBack  bool // an account waits for the end of a synchronization
 }
 
 // New returns a recorder that continues a loaded history. Configure must follow, and then Start or Resume.

@@ -118,6 +118,9 @@ func TestAccountsWaitForSynchronization(t *testing.T) {
 	if s.runFor(60); len(s.sent) > 0 {
 		t.Errorf("sent during synchronization: %s", s.sent)
 	}
+	if s.sendTimer != nil {
+		t.Error("polls between ticks")
+	}
 	s.syncing = nil
 	if s.runFor(1); len(s.sent) == 0 {
 		t.Error("sent no account afterwards")
