@@ -237,12 +237,13 @@ func (h *Handle) tick() {
 			next = min(next, lo.retry)
 		}
 	}
+	retry := h.lostLinkDue(now)
 	for _, n := range h.hosts {
 		for _, l := range n.links {
 			if l == nil || l.local.socket == nil {
 				continue
 			}
-			h.check(l, now)
+			h.check(l, now, retry)
 			next = min(next, l.next())
 		}
 	}

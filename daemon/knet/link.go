@@ -3,6 +3,7 @@ package knet
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -104,8 +105,14 @@ func (l *link) next() clock.Instant {
 	return at
 }
 
-// check sends the ping and the probe that are due, and takes the link down if answers are missing.
-func (h *Handle) check(l *link, now clock.Instant) {
+// lostLinkDue reports whether it is time to ping a lost link. The others are then pinged early, so that they come to share one timer.
+func (h *Handle) lostLinkDue(now clock.Instant) bool {
+	due := func(l *link) bool { return l != nil && l.live.Lost() && l.local.socket != nil && l.live.Due(now) }
+	return slices.ContainsFunc(h.hosts, func(n *host) bool { return slices.ContainsFunc(n.links[:], due) })
+}
+
+// check sends the ping and the probe that are due, and takes the link down if answers are missing. retry is the result of lostLinkDue.
+func (h *Handle) check(l *link, now clock.Instant, retry bool) {
 	if gone, silence := l.live.Expire(now); gone {
 		why := fmt.Sprintf("no reply for %d ms", silence.Milliseconds())
 		if l.alien {
@@ -113,7 +120,7 @@ func (h *Handle) check(l *link, now clock.Instant) {
 		}
 		h.ended(l, why)
 	}
-	if l.live.Due(now) {
+	if l.live.Due(now) || retry && l.live.Lost() && l.live.HalfDue(now) {
 		h.ping(l, now, true)
 		l.live.Pinged(now)
 	}

@@ -307,13 +307,15 @@ func (lo *local) run(frames [][]byte) {
 func (h *Handle) count(all int, last NodeID) {
 	o := &h.out
 	var first, total uint64
-	full := false
+	firstFull := len(o.sealed) // the first packet that needs the whole path MTU
 	for i, f := range o.sealed {
 		total += uint64(len(f))
 		if i < all {
 			first = total
 		}
-		full = full || len(o.plain[i]) == h.routes.size+packet.DataLen
+		if len(o.plain[i]) == h.routes.size+packet.DataLen {
+			firstFull = min(firstFull, i)
+		}
 	}
 	for _, l := range h.routes.links {
 		n, bytes := all, first
@@ -323,7 +325,7 @@ func (h *Handle) count(all int, last NodeID) {
 		l.host.told = l.host.told || n > 0
 		l.stats.TxDataPackets += uint64(n)
 		l.stats.TxDataBytes += bytes
-		if full && h.routes.size == l.told {
+		if firstFull < n && h.routes.size == l.told {
 			l.mtu.Used()
 			if l.next() < h.alarmAt {
 				h.wake(l)

@@ -86,6 +86,12 @@ func (l *Link) Due(now clock.Instant) bool {
 	return l.pinged == 0 || now.Sub(l.pinged) >= d-d/near
 }
 
+// Lost reports whether the link has been up, and has not responded since it went down.
+func (l *Link) Lost() bool { return l.once && !l.Answered() }
+
+// HalfDue reports whether half of the ping interval has passed.
+func (l *Link) HalfDue(now clock.Instant) bool { return now.Sub(l.pinged) >= l.interval()/2 }
+
 // Pinged says that a ping has been sent.
 func (l *Link) Pinged(now clock.Instant) {
 	l.recheck = l.recheck && l.pinged == 0

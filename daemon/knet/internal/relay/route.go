@@ -99,7 +99,11 @@ func (r *Route) Distrust(now clock.Instant, node uint16) {
 }
 
 // Searches counts the searches of a node, which share its budget of probes.
-type Searches struct{ eager, lazy int }
+type Searches struct {
+	eager, lazy int
+	// lazyRound is the oldest round of the lazy searches. All of them follow it, so that they share one timer.
+	lazyRound clock.Instant
+}
 
 // Add counts a route if it searches.
 func (s *Searches) Add(now clock.Instant, r *Route) {
@@ -108,7 +112,9 @@ func (s *Searches) Add(now clock.Instant, r *Route) {
 	case r.eager(now):
 		s.eager++
 	default:
-		s.lazy++
+		if s.lazy++; s.lazy == 1 || r.searched < s.lazyRound {
+			s.lazyRound = r.searched
+		}
 	}
 }
 
@@ -136,12 +142,12 @@ func (r *Route) Due(now clock.Instant, all Searches) Probes {
 	if r.search == 0 {
 		return p
 	}
-	interval, rivals := lazyInterval, max(all.lazy, 1)
+	interval, rivals, last := lazyInterval, max(all.lazy, 1), all.lazyRound
 	if r.eager(now) {
-		interval, rivals = probeInterval, max(all.eager, 1)
+		interval, rivals, last = probeInterval, max(all.eager, 1), r.searched
 	}
 	interval *= time.Duration((rivals + budget - 1) / budget)
-	if r.searched == 0 || now.Sub(r.searched) >= interval {
+	if r.searched == 0 || now.Sub(last) >= interval {
 		r.searched, p.Candidates = now, max(budget/rivals, 1)
 	}
 	p.Next = min(p.Next, r.searched.Add(interval))
