@@ -80,6 +80,7 @@ type host struct {
 
 	route  relay.Route `handover:"route,optional"`
 	relays bool        `handover:"relays,optional"` // it accepts and forwards relayed messages
+	cursor int         `handover:"-"`               // the position of the search for a relay to it
 
 	runs     incarnation.Peer `handover:"incarnations,optional"`
 	evidence Evidence         `handover:"-"`

@@ -19,7 +19,6 @@ type relaying struct {
 	// pending is sent at the end of the turn's input or timers: forwarded messages, probes and their replies.
 	pending []Message
 	batch   []Message
-	cursor  int // of the next candidate
 }
 
 // The payloads of a relay probe.
@@ -84,8 +83,8 @@ func (h *Handle) checkRoutes(now clock.Instant) clock.Instant {
 			h.queueRelayed(n.via(), n.ID, packet.RelayProbe, probeRequest)
 		}
 		for i := 0; i < len(h.hosts) && due.Candidates > 0; i++ {
-			h.relay.cursor = (h.relay.cursor + 1) % len(h.hosts)
-			via := h.hosts[(h.relay.cursor+int(h.set.Node))%len(h.hosts)] // nodes start at different relays
+			n.cursor = (n.cursor + 1) % len(h.hosts)
+			via := h.hosts[(n.cursor+int(h.set.Node)+int(n.ID))%len(h.hosts)] // searches start at different relays
 			if via.relays && via.via() == 0 && via.ID != n.via() && via.direct(now) != relay.Failed {
 				h.queueRelayed(via.ID, n.ID, packet.RelayProbe, probeRequest)
 				due.Candidates--

@@ -128,3 +128,23 @@ func TestRelayIgnoresUnknownPeers(t *testing.T) {
 		n.expect()
 	}
 }
+
+// A search tries every relay, whatever other searches run beside it.
+func TestRelayIsFoundBesideDeadHosts(t *testing.T) {
+	const alive = 6
+	for dead := range 5 {
+		for via := byte(3); via <= alive; via++ {
+			w := relayWorld(t, alive+dead, nil)
+			for _, n := range w.nodes[alive:] {
+				n.stop()
+			}
+			pairs := [][2]byte{{1, 2}, {2, 3}, {2, 4}, {2, 5}, {2, 6}}
+			w.cut(pairs...)
+			w.RunFor(10 * time.Second)
+			w.cut(slices.DeleteFunc(pairs, func(p [2]byte) bool { return p[1] == via })...)
+			if w.RunFor(3 * time.Second); w.nodes[0].Relay(2) != NodeID(via) {
+				t.Errorf("relay %d is not found beside %d dead hosts", via, dead)
+			}
+		}
+	}
+}
