@@ -10,7 +10,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// The membership changes add up to far more than the tolerance, which is 10 s with this token.
+// Each membership change is shorter than the failure detector's tolerance, but together they exceed it.
 func TestRollingRestartStartsNoProbes(t *testing.T) {
 	t.Parallel()
 	p := quiet(16)

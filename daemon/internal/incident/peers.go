@@ -31,7 +31,7 @@ func (r *Recorder) peer(id uint32) *peerState {
 	return r.peers[id]
 }
 
-// Tick looks for faults that interrupt no ring. It is called every second or two.
+// Tick looks for faults that interrupt no ring, and retries a held account. It is called every second or two.
 func (r *Recorder) Tick() {
 	if r.heldBack {
 		r.sendSoon()
