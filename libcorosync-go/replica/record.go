@@ -11,6 +11,15 @@ type Session struct {
 	Ring uint64 `json:"ring"`
 	// Voters are the nodes that decide on the next session, in ascending order.
 	Voters []uint32 `json:"voters"`
+
+	// The rest belongs to protocol 3.
+
+	// History identifies the history that the session continues. It is 0 if that has no identity yet.
+	History uint64 `json:"history,omitempty"`
+	// Majority says that a change is committed once most voters have stored it. Otherwise all holders must have it.
+	Majority bool `json:"majority,omitempty"`
+	// Idle are the holders whose service was unloaded or, with a state in memory, has exited.
+	Idle []uint32 `json:"idle,omitempty"`
 }
 
 // Record is what a node must remember across crashes, whether or not the state is durable.
@@ -22,6 +31,14 @@ type Record struct {
 	// Holders are the nodes that may have a copy of the state. Durable says that one may be on disk.
 	Holders []uint32 `json:"holders"`
 	Durable bool     `json:"durable"`
+
+	// The rest belongs to protocol 3, and describes this node only.
+
+	// Cluster and Node say where the record was written. Anywhere else it has no vote.
+	Cluster string `json:"cluster,omitempty"`
+	Node    uint32 `json:"node,omitempty"`
+	// Damaged says that the log may lack changes that the node has confirmed.
+	Damaged bool `json:"damaged,omitempty"`
 }
 
 // Highest returns the highest session number in the record, and 0 for a blank one.
