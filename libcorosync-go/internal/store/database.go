@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -27,36 +25,6 @@ var (
 
 	bucketMeta, keyHead = []byte("meta"), []byte("head")
 )
-
-// Dir is the directory of one service on one node.
-type Dir struct {
-	path string
-	warn func(format string, args ...any)
-}
-
-// Open creates the directory if it is missing. warn reports damaged files, which are renamed and then count as absent.
-func Open(path string, warn func(format string, args ...any)) (*Dir, error) {
-	if err := os.MkdirAll(path, 0o700); err != nil {
-		return nil, err
-	}
-	const writable = 2
-	if err := syscall.Access(path, writable); err != nil {
-		return nil, &fs.PathError{Op: "access", Path: path, Err: err}
-	}
-	parent := filepath.Dir(path)
-	return &Dir{path, warn}, errors.Join(syncDir(parent), syncDir(filepath.Dir(parent)))
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if errors.Is(err, fs.ErrPermission) { // then this process has not created anything in it
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
-}
 
 // guard turns the panics and memory faults of bbolt on a damaged file into an error.
 func guard(f func() error) (err error) {
@@ -187,17 +155,4 @@ func putHead(tx *bolt.Tx, v any) error {
 		return err
 	}
 	return put(tx, bucketMeta, keyHead, append([]byte{version}, b...))
-}
-
-// SetAside writes a snapshot to a new file, and returns its path.
-func (d *Dir) SetAside(snapshot io.Reader) (string, error) {
-	f, err := os.CreateTemp(d.path, time.Now().UTC().Format("diverged-20060102T150405Z-*.snapshot"))
-	if err != nil {
-		return "", err
-	}
-	_, err = io.Copy(f, snapshot)
-	if err = errors.Join(err, f.Sync(), f.Close(), syncDir(d.path)); err != nil {
-		_ = os.Remove(f.Name())
-	}
-	return f.Name(), err
 }

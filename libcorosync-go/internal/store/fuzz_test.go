@@ -139,7 +139,7 @@ func FuzzPages(f *testing.F) {
 	var whole []byte
 	f.Fuzz(func(t *testing.T, page uint8, offset uint16, patch []byte) {
 		d := &fixture{t: t}
-		d.Dir = &Dir{t.TempDir(), func(format string, _ ...any) { d.warnings = append(d.warnings, format) }}
+		d.Dir = &Dir{path: t.TempDir(), warn: func(format string, _ ...any) { d.warnings = append(d.warnings, format) }}
 		path := filepath.Join(d.path, slots[0])
 		if whole == nil {
 			whole = writeDatabase(t, path, []byte(sampleHead), []byte("\x03one"))

@@ -31,8 +31,9 @@ const (
 
 // Log is a durable state. It implements replica.Log. All that is queued while one commit runs goes into the next one.
 type Log struct {
-	path string
-	wake chan struct{}
+	path   string
+	shared bool
+	wake   chan struct{}
 
 	mu                   sync.Mutex // guards the next ones
 	queue                []operation
@@ -72,6 +73,9 @@ type imageWriter struct {
 func newLog(path string, db *bolt.DB) *Log {
 	return &Log{path: path, db: db, wake: make(chan struct{}, 1), head: head{Batches: []uint64{0}}}
 }
+
+// Shared reports whether another process had the other slot locked when the log was opened.
+func (l *Log) Shared() bool { return l.shared }
 
 func (l *Log) signal() {
 	select {

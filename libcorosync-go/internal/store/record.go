@@ -49,10 +49,14 @@ func (d *Dir) WriteRecord(r replica.Record) error {
 	return d.withRecord(func(db *bolt.DB) error {
 		return db.Update(func(tx *bolt.Tx) error {
 			var old replica.Record
-			if err := getHead(tx, &old); err != nil || old.Highest() > r.Highest() || old.Last.Number > r.Last.Number {
+			if err := getHead(tx, &old); err != nil || later(old, r) {
 				return err
 			}
 			return putHead(tx, r)
 		})
 	})
+}
+
+func later(a, b replica.Record) bool {
+	return a.Highest() > b.Highest() || a.Highest() == b.Highest() && a.Last.Number > b.Last.Number
 }

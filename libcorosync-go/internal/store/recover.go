@@ -61,7 +61,7 @@ func (d *Dir) OpenLog(target Target) (*Log, error) {
 		return nil, fmt.Errorf("two other processes use the state in %s", d.path)
 	}
 	l := slices.MaxFunc(logs, func(a, b *Log) int { return slices.Compare(a.head.Recency[:], b.head.Recency[:]) })
-	l.recency = l.head.Recency
+	l.recency, l.shared = l.head.Recency, len(logs) < len(slots)
 	err := l.db.View(func(tx *bolt.Tx) error { return l.read(tx, target) })
 	for _, other := range logs {
 		if other != l {
