@@ -44,7 +44,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/replica"}, among: true},
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
-	{paths: []string{"libcorosync-go/fence"}},
+	{paths: []string{"libcorosync-go/fence", "lcr/fencecore"}},
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
@@ -106,7 +106,7 @@ var pure = []string{
 	"libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/incarnation",
-	"tests/history", "tests/internal/faults", "daemon/lab/fault",
+	"tests/history", "tests/internal/faults", "daemon/lab/fault", "lcr/fencecore",
 }
 
 var impure = []string{"os", "net", "syscall", "sync", "sync/atomic", "context", "log", "os/exec", "io/ioutil", "crypto/rand", "golang.org/x/sys/unix"}

@@ -1,9 +1,3 @@
 // Package fencer is the fencing service: an ephemeral component whose state has one record for each absent node.
-//
-//  1. A client requests fencing, which creates a pending record. Further requests find that record (state.go).
-//  2. Each process with quorum claims it, and the first claim wins (executor.go). The claim ends with its process.
-//  3. The winner waits for the delays and runs the agents (attempt.go, package device).
-//  4. It submits the result. After a failure the other processes claim the record at once, and this one after a pause.
-//
-// Losing the state is safe: clients request again, and the node is fenced once more.
+// Package fencecore makes the decisions. This package does the I/O: it reads fence.conf, queries the daemon and runs the agents.
 package fencer

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 
+	"github.com/corosync-go/corosync/lcr/fencecore"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
@@ -19,7 +20,7 @@ type service struct {
 	wake   chan struct{}
 
 	// The server's mutex guards these.
-	state   state
+	state   fencecore.State
 	client  component.Local      // submits the claims and results
 	results []ipcmsg.FenceResult // not yet in the incident history
 }
@@ -35,14 +36,14 @@ func Run(ctx context.Context) error {
 	defer s.log.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
-	s.state.changed = s.wakeUp
-	s.state.concluded = func(r ipcmsg.FenceResult) { s.results = append(s.results, r) }
+	s.state.Changed = s.wakeUp
+	s.state.Concluded = func(r ipcmsg.FenceResult) { s.results = append(s.results, r) }
 	s.client = component.Local{Answer: func(uint64, []byte) {}, Lost: s.wakeUp}
 	s.server = component.Server{
 		Name: ipcmsg.FenceService, Version: "1", Service: &s.state, Ephemeral: true, RootOnly: true, Changed: s.wakeUp,
 		Ready: func() {
 			s.server.Enter(&s.client)
-			background.Go(func() { newExecutor(s).run(ctx) })
+			background.Go(func() { newDriver(s).run(ctx) })
 		},
 	}
 	err = s.server.Run(ctx)

@@ -1,14 +1,13 @@
-package fencer
+package fencecore
 
 import (
 	"os"
 	"slices"
 	"testing"
 
-	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
-	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // input is a change about node 9 from a process of another node, or with op "gone" the exit of that process.
@@ -19,10 +18,10 @@ type input struct {
 	clean      bool
 }
 
-func apply(inputs ...input) (s *state, causes []string) {
-	s = &state{changed: func() {}, concluded: func(r ipcmsg.FenceResult) { causes = append(causes, r.Cause) }}
+func apply(inputs ...input) (s *State, causes []string) {
+	s = &State{Changed: func() {}, Concluded: func(r ipcmsg.FenceResult) { causes = append(causes, r.Cause) }}
 	for _, in := range inputs {
-		by := component.Client{Node: in.by, Number: 1}
+		by := replica.Client{Node: in.by, Number: 1}
 		if in.op == "gone" {
 			s.Gone(by)
 			continue
@@ -96,13 +95,12 @@ func TestYields(t *testing.T) {
 		}
 		return r
 	}
-	for prefer, firstYields := range map[string]bool{"": false, "a": false, "b": true, "2": true, "unlisted": false} {
-		config := device.Config{Prefer: prefer}
-		if yields(config, ring([]uint32{1}, 2)) != firstYields || yields(config, ring([]uint32{2}, 1)) == firstYields {
-			t.Errorf("prefer %q: the wrong node yields", prefer)
+	for prefer, firstYields := range map[uint32]bool{0: false, 1: false, 2: true} {
+		if yields(prefer, ring([]uint32{1}, 2)) != firstYields || yields(prefer, ring([]uint32{2}, 1)) == firstYields {
+			t.Errorf("prefer %d: the wrong node yields", prefer)
 		}
-		if yields(config, ring([]uint32{3, 4, 5}, 1, 2)) {
-			t.Errorf("prefer %q: a majority yields", prefer)
+		if yields(prefer, ring([]uint32{3, 4, 5}, 1, 2)) {
+			t.Errorf("prefer %d: a majority yields", prefer)
 		}
 	}
 }

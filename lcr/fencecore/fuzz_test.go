@@ -1,4 +1,4 @@
-package fencer
+package fencecore
 
 import (
 	"bytes"
@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // FuzzState applies one change for each line. A node never has two records, and a snapshot restores them.
@@ -21,7 +21,7 @@ func FuzzState(f *testing.F) {
 	f.Fuzz(func(t *testing.T, lines []byte) {
 		s, _ := apply()
 		for line := range bytes.Lines(lines) {
-			s.Change(component.Client{Node: 1, Number: 1}, line)
+			s.Change(replica.Client{Node: 1, Number: 1}, line)
 		}
 		seen := map[uint32]bool{}
 		for _, e := range s.Entries {
