@@ -264,3 +264,16 @@ func TestDrainWaitsForHandOver(t *testing.T) {
 		t.Errorf("done %d times", done)
 	}
 }
+
+func TestOnlyUnloadIsPublishedAsUnloading(t *testing.T) {
+	r := newRelays(t)
+	unloaded, drained := r.add("a"), r.add("b")
+	unloading := func(c *component) bool { return r.cfg.DB.Has(prefix + c.Name + ".unloading") }
+	r.send(drained, "X_WATCHDOG=15000")
+	must(t, r.unload(unloaded.Name))
+	if r.Drain(func() {}); !unloading(unloaded) || unloading(drained) {
+		t.Errorf("after an unload: %v, during a shutdown: %v", unloading(unloaded), unloading(drained))
+	}
+	r.write(unloaded, "exit")
+	r.until(func() bool { return !unloading(unloaded) })
+}

@@ -307,6 +307,7 @@ func (s *Supervisor) unload(name string) error {
 		return fmt.Errorf("%s is not loaded", name)
 	}
 	s.cfg.Log.Noticef("service %s: unloading", name)
+	_ = s.cfg.DB.SetString(prefix+name+".unloading", "yes") // without it, the node stays a voter
 	s.remove(c)
 	return nil
 }
@@ -369,7 +370,7 @@ func (s *Supervisor) ended(c *component, p *process, how string) {
 }
 
 // keys are those of a component.
-var keys = []string{"state", "program", "version", "pid", "restarts", "problem"}
+var keys = []string{"state", "program", "version", "pid", "restarts", "problem", "unloading"}
 
 func (s *Supervisor) publish(c *component, state string) {
 	pid, version := uint32(0), ""

@@ -11,3 +11,14 @@ func (r *Runner) Awaited() (nodes []totem.NodeID) {
 	}
 	return nodes
 }
+
+// WithoutView returns the members that have not announced the view service. It returns none during a synchronization,
+// because announcements may still arrive.
+func (r *Runner) WithoutView() (nodes []totem.NodeID) {
+	for _, p := range r.m.processors {
+		if !p.view && !r.m.running {
+			nodes = append(nodes, p.id)
+		}
+	}
+	return nodes
+}

@@ -77,6 +77,7 @@ type Output struct {
 type processor struct {
 	id       totem.NodeID `handover:"id"`
 	received bool         `handover:"received"`
+	view     bool         `handover:"view,optional"` // it has sent viewMagic
 }
 
 // Machine is the protocol of one node. Use New.
@@ -195,6 +196,7 @@ func (m *Machine) received(from totem.NodeID) (all bool) {
 		p := &m.processors[i]
 		if p.id == from {
 			p.received = true
+			p.view = p.view || m.in.id == msgServiceBuild && m.in.view
 		}
 		all = all && p.received
 	}

@@ -207,6 +207,7 @@ func TestGolden(t *testing.T) {
 	head, _ := hex.DecodeString("01000000000000002802000000000000" + "010000000500000000000000" + "00000000" +
 		"04000000000000000000000002000000" + "0300000005000000")
 	golden := append(head, make([]byte, serviceBuildSize-len(head))...)
+	copy(golden[36:], "1WEV") // the only difference from the C daemon
 	if b := build(ring5, 0, 2, 3, 5); !bytes.Equal(b, golden) {
 		t.Errorf("SERVICE_BUILD\n% x\nwant\n% x", b[:64], golden[:64])
 	}
@@ -254,4 +255,19 @@ func FuzzDeliver(f *testing.F) {
 			t.Fatal("list too long")
 		}
 	})
+}
+
+func TestViewAnnouncement(t *testing.T) {
+	r := Runner{m: machine(t)}
+	r.m.Start(ring5, []totem.NodeID{1, 2}, nil)
+	r.m.Deliver(1, build(ring5), false)
+	if got := r.WithoutView(); got != nil {
+		t.Errorf("%v before all announcements have arrived", got)
+	}
+	upstream := build(ring5)
+	clear(upstream[36:40])
+	r.m.Deliver(2, upstream, false)
+	if got := r.WithoutView(); len(got) != 1 || got[0] != 2 {
+		t.Errorf("got %v, want node 2", got)
+	}
 }

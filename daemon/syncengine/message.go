@@ -23,6 +23,9 @@ const (
 	MaxServices = 128
 )
 
+// viewMagic, "VEW1", announces that the sender responds to the queries of the view service.
+const viewMagic = 0x56455731
+
 // Errors of messages that are no sync messages.
 var (
 	errShort   = errors.New("sync message too short")
@@ -35,10 +38,12 @@ var (
 //	 0  16  header: id i32 @0, size i32 @8
 //	16  12  ring id: representative u32, sequence u64, packed
 //	32   4  number of services (SERVICE_BUILD only)
+//	36   4  viewMagic; padding in the C daemon
 //	40 512  service ids i32[128], unused 0
 type message struct {
 	id       int32
 	ring     totem.RingID
+	view     bool
 	services []int32 // valid until the next parse into the same message
 }
 
@@ -62,6 +67,7 @@ func (m *message) parse(b []byte, foreign bool) error {
 	if len(b) < serviceBuildSize {
 		return fmt.Errorf("%w: %d bytes", errShort, len(b))
 	}
+	m.view = o.Uint32(b[36:]) == viewMagic
 	n := int32(o.Uint32(b[32:]))
 	if n < 0 || n > MaxServices {
 		return fmt.Errorf("%w: %d", errCount, n)
@@ -95,6 +101,7 @@ func appendServiceBuild(dst []byte, ring totem.RingID, services []Service) []byt
 	dst, m := appendHeader(dst, msgServiceBuild, ring, serviceBuildSize)
 	services = services[:min(len(services), MaxServices)]
 	binary.NativeEndian.PutUint32(m[32:], uint32(len(services)))
+	binary.NativeEndian.PutUint32(m[36:], viewMagic)
 	for i, s := range services {
 		binary.NativeEndian.PutUint32(m[40+4*i:], uint32(s.ID))
 	}

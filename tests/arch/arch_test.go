@@ -41,6 +41,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/cpg", "libcorosync-go/cmap", "libcorosync-go/cfg", "libcorosync-go/quorum", "libcorosync-go/votequorum", "libcorosync-go/view",
 		"libcorosync-go/sam", "libcorosync-go/confdb", "libcorosync-go/evs", "libcorosync-go/pload",
 		"libcorosync-go/ckpt", "libcorosync-go/clm", "libcorosync-go/evt", "libcorosync-go/lck", "libcorosync-go/msg", "libcorosync-go/tmr", "libcorosync-go/amf"}, among: true},
+	{paths: []string{"libcorosync-go/internal/census"}},
 	{paths: []string{"libcorosync-go/replica"}, among: true},
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},

@@ -41,11 +41,16 @@ func (e *Engine) answer(from totem.NodeID, msg []byte, foreign, direct bool) {
 		e.returned(&m)
 		return
 	}
+	e.withCensus(q.Patterns, func() { e.respond(from, &m, &q, direct) })
+}
+
+// respond sends the response to a query. It does not read m.Body, which may no longer be valid.
+func (e *Engine) respond(from totem.NodeID, m *ipcmsg.ExecViewMsg, q *ipcmsg.ViewQuestion, direct bool) {
 	if len(e.due) >= maxDue {
 		return
 	}
 	t := e.tell(q.Patterns)
-	body := e.short(&q, t, false)
+	body := e.short(q, t, false)
 	if !q.Short {
 		body = e.long(t)
 	}
@@ -159,6 +164,10 @@ func (e *Engine) tell(patterns string) *told {
 	}
 	seen := map[string]bool{} // prefixes in the statistics: one pass for each
 	for _, w := range wishes {
+		if h, ok := e.api.Host().(censusHost); ok && w.pattern == ipcmsg.CensusKey {
+			take(w, ipcmsg.CensusKey, e.censusValue(h))
+			continue
+		}
 		if !strings.HasPrefix(w.prefix, "stats.") {
 			for key, value := range e.api.DB().All(w.prefix) {
 				if !secret[key] {

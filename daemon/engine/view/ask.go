@@ -35,7 +35,11 @@ func (e *Engine) libAsk(c service.Conn, req []byte) {
 	case err != nil || !valid(patterns):
 		res = cserr.InvalidParam
 	case short:
-		e.ask(c, patterns)
+		e.withCensus(patterns, func() {
+			if e.conns[c.ID()] != nil {
+				e.ask(c, patterns)
+			}
+		})
 	case e.mcast(ipcmsg.ExecViewMsg{Conn: c.ID(), Body: []byte(r.Patterns)}.Append(nil, ipcmsg.ExecViewAsk, binary.NativeEndian)) != nil:
 		res = cserr.TryAgain
 	}
@@ -61,12 +65,7 @@ func (e *Engine) ask(c service.Conn, patterns string) {
 		c.Event(ipcmsg.AppendViewAnswerEvent(nil, own))
 	}
 	e.last = max(e.last+1, 1)
-	q := &question{number: e.last, wants: map[totem.NodeID]bool{}, has: map[totem.NodeID]bool{}}
-	for _, id := range e.api.Members() {
-		if id != e.api.NodeID() && !e.mute[id] {
-			q.wants[id] = true
-		}
-	}
+	q := &question{number: e.last, wants: e.awaited(), has: map[totem.NodeID]bool{}}
 	e.open[c.ID()] = q
 	if len(e.api.Members()) <= 1 {
 		e.end(c.ID(), cserr.OK)

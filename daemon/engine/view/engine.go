@@ -51,7 +51,8 @@ type Engine struct {
 	changes []change // newest last
 	left    []uint32 // of the transitional configuration
 
-	told told // the last answer of this node
+	told   told // the last answer of this node
+	census census
 
 	due [][]byte // messages for which the ring had no room
 
@@ -83,8 +84,8 @@ func (e *Engine) Init(api service.API) error {
 	return nil
 }
 
-// Exit has nothing to end.
-func (e *Engine) Exit() {}
+// Exit drops the responses that wait for the disk.
+func (e *Engine) Exit() { e.census.deferred = nil }
 
 // Lib returns the functions for clients.
 func (e *Engine) Lib() []service.LibFunc {
