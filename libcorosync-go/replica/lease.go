@@ -6,12 +6,16 @@ import (
 	"slices"
 )
 
-// Renew sends a heartbeat, if this member is in a primary. After [Machine.Postpone] it sends one too, but that
-// may only extend a lease that has not ended: until then, no other member has taken over what its clients own.
+// Renew sends a heartbeat, if this member is in a primary. In a ring with quorum that waits for fencing or for a round, it sends
+// one too. That may only extend a lease that has not ended: until then, no other member has taken over what its clients own.
 func (m *Machine) Renew() {
-	if m.active || m.postponed && m.protocol == 2 {
+	if m.active || m.extending() {
 		m.sendHeartbeat(kindHeartbeat)
 	}
+}
+
+func (m *Machine) extending() bool {
+	return m.postponed && m.protocol == 2 || m.third && m.phase == Asking && !m.frozen
 }
 
 // Clients lists the clients that the state knows, each with its member.
@@ -43,14 +47,14 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 		return
 	}
 	m.options.Leases.Heard(from, beat.Duration)
-	if from == m.self && (current || m.postponed) && beat.Duration > 0 {
+	if from == m.self && (current || m.extending()) && beat.Duration > 0 {
 		m.beat, m.beatPlace = beat, place
 	}
 }
 
 // renewed reports this member's heartbeat once it is safe.
 func (m *Machine) renewed() {
-	if beat := m.beat; (m.active || m.postponed) && beat.Duration > 0 && m.beatPlace <= m.safe {
+	if beat := m.beat; (m.active || m.extending()) && beat.Duration > 0 && m.beatPlace <= m.safe {
 		m.beat = Heartbeat{}
 		m.options.Leases.Renewed(beat)
 	}
@@ -59,12 +63,7 @@ func (m *Machine) renewed() {
 // dropDeparted removes the clients of departed members when the group falls back to protocol 1, which cannot expire
 // them. All members with this history do the same after they have told its stamp, so the events are not part of it.
 func (m *Machine) dropDeparted() {
-	owners := slices.Collect(maps.Values(m.clients))
-	for _, e := range m.held[:m.old] {
-		owners = append(owners, e.by)
-	}
-	slices.SortFunc(owners, Member.compare)
-	for _, by := range slices.Compact(owners) {
+	for _, by := range m.owners(m.held[:m.old]) {
 		if !slices.Contains(m.members, by) {
 			m.held = slices.Insert(m.held, m.old, entry{kind: kindGone, by: by, protocol: 1})
 			m.old++

@@ -14,6 +14,9 @@ const (
 	recordEstablished            // ID of a session, and whether earlier changes are applied in it
 )
 
+// defaultUnstored is Limits.Unstored.
+const defaultUnstored = 128 << 20
+
 var errRecord = errors.New("a record of the log is malformed")
 
 // mark says how recent the history is; see report.
@@ -25,15 +28,26 @@ type mark struct {
 
 // journal tracks what has been given to the Log.
 type journal struct {
-	logged, stored uint64   // records
-	barrier        uint64   // the record that must be on disk before this member accepts or confirms
-	unstored       []uint64 // for each record after stored, the index of the last event up to it
-	storedIndex    uint64
-	told           uint64 // one more than the index in the last confirmation
-	marked         mark
-	loggedSession  uint64 // ID in the last recordEstablished
-	replaying      uint64 // ID of the session that Replay is in
+	logged, stored           uint64  // records
+	barrier                  uint64  // the record that must be on disk before this member accepts or confirms
+	unstored                 []write // the records after stored
+	loggedBytes, storedBytes uint64
+	storedIndex              uint64
+	told                     uint64 // one more than the index in the last confirmation
+	marked                   mark
+	loggedSession            uint64 // ID in the last recordEstablished
+	replaying                uint64 // ID of the session that Replay is in
+
+	recency mark       // the last one that the Log has been given
+	next    *numbering // of the next event in the log, or nil
+	// detached says that the log does not follow the history, and will be replaced by an image. That waits for the calls of
+	// the Store that suspended counts.
+	detached  bool
+	suspended int
 }
+
+// write is a call of the Log, with the index of the last event and the bytes of all records up to it.
+type write struct{ index, bytes uint64 }
 
 func (k mark) append(b []byte) []byte {
 	return appendList(appendNumbers(b, k.holds, k.ring, uint64(flagIf(k.legacy, 1))), k.vouched)
@@ -43,53 +57,79 @@ func readMark(in *reader) mark {
 	return mark{holds: in.u64(), ring: in.u64(), legacy: in.u64() != 0, vouched: readList[uint64](in)}
 }
 
-func (e *entry) append(b []byte) []byte {
-	head := uint64(e.kind) | uint64(flagIf(e.direct, 1))<<8 | uint64(e.protocol)<<16
-	by := uint64(e.by.Node)<<32 | uint64(e.by.Process)
-	return appendBytes(appendNumbers(b, head, by, uint64(e.client.Node), e.client.Number, e.number), e.change)
+func (e *entry) append(b []byte, unapplied uint64) []byte {
+	head := uint64(e.kind) | uint64(flagIf(e.direct, 1))<<8 | uint64(e.protocol)<<16 | unapplied<<unappliedShift
+	return appendBytes(appendNumbers(b, head, e.by.number(), uint64(e.client.Node), e.client.Number, e.number), e.change)
 }
 
-func readEntry(in *reader) entry {
+func readEntry(in *reader) (e entry, unapplied uint64) {
 	head, by := in.u64(), in.u64()
-	e := entry{
+	e = entry{
 		kind: kind(head), direct: head>>8&1 != 0, protocol: int(head >> 16 & 0xff), by: Member{uint32(by >> 32), uint32(by)},
 		client: Client{uint32(in.u64()), in.u64()}, number: in.u64(), change: in.bytes(),
 	}
 	// A snapshot stores one node for a client and its member.
 	allClients := e.kind == kindGone && e.client == Client{}
 	in.bad = in.bad || !e.kind.isEvent() || e.client.Node != e.by.Node && !allClients
-	return e
+	return e, head >> unappliedShift
 }
 
 func (m *Machine) log(record []byte) {
-	m.options.Log.Append(record)
-	m.logged++
-	m.unstored = append(m.unstored, m.count)
+	if m.options.Store != nil && m.loggedBytes-m.storedBytes > uint64(m.options.Limits.Unstored) {
+		m.detached = true
+	}
+	if !m.detached {
+		m.options.Log.Append(record)
+		m.written(len(record))
+	}
 }
 
-func (m *Machine) logEvent(e *entry) {
+func (m *Machine) written(size int) {
+	m.logged, m.loggedBytes, m.recency = m.logged+1, m.loggedBytes+uint64(size), m.marked
+	m.unstored = append(m.unstored, write{m.placedIndex(), m.loggedBytes})
+}
+
+// placedIndex is the index of the last event that the log has been given.
+func (m *Machine) placedIndex() uint64 {
+	if m.options.Store == nil {
+		return m.count
+	}
+	return m.count - uint64(len(m.held)-max(m.placed, m.old))
+}
+
+func (m *Machine) logEvent(e *entry, unapplied uint64) {
 	const head = 7 * 8
 	if m.options.Log != nil {
-		m.log(e.append(appendNumbers(make([]byte, 0, head+len(e.change)), recordEvent)))
+		m.log(e.append(appendNumbers(make([]byte, 0, head+len(e.change)), recordEvent), unapplied))
 	}
+}
+
+func markRecord(k mark, session uint64) []byte {
+	return appendNumbers(k.append(appendNumbers(nil, recordMark)), session)
 }
 
 func (m *Machine) logMark(k mark, session uint64) {
 	if m.marked = k; m.options.Log != nil {
-		m.log(appendNumbers(k.append(appendNumbers(nil, recordMark)), session))
+		m.log(markRecord(k, session))
 	}
 }
 
 func (m *Machine) logEstablished() {
 	if m.loggedSession = m.plan.session.ID; m.options.Log != nil {
-		carried := slices.ContainsFunc(m.held, func(e entry) bool { return e.kind == kindChange })
+		carried := m.options.Store == nil && slices.ContainsFunc(m.held, func(e entry) bool { return e.kind == kindChange })
 		m.log(appendNumbers(nil, recordEstablished, m.loggedSession, uint64(flagIf(carried, 1))))
 	}
 }
 
 // resetLog replaces the history on disk by one that has been received.
 func (m *Machine) resetLog(k mark) {
-	if m.marked = k; m.options.Log == nil {
+	m.marked, m.detached = k, m.options.Log != nil
+	m.rewriteLog()
+}
+
+// rewriteLog gives a detached log an image. With a Store it waits for the disk, so that images cannot pile up.
+func (m *Machine) rewriteLog() {
+	if !m.detached || m.suspended > 0 || m.failure != nil || m.options.Store != nil && m.stored < m.logged {
 		return
 	}
 	image, err := m.Image()
@@ -98,30 +138,40 @@ func (m *Machine) resetLog(k mark) {
 		return
 	}
 	m.options.Log.Reset(image)
-	m.logged++
-	m.barrier, m.unstored = m.logged, append(m.unstored, m.count)
+	m.written(0)
+	m.barrier, m.detached = m.logged, false
 }
 
+// Compactable reports whether the host may replace the log by [Machine.Image]. It may not while the log has a copy that must
+// be saved first.
+func (m *Machine) Compactable() bool { return !m.detached }
+
 // Recency orders the logs of one node: the later one has the higher ring, or else the higher session.
-func (m *Machine) Recency() (ring, session uint64) { return m.marked.ring, m.marked.holds }
+func (m *Machine) Recency() (ring, session uint64) { return m.recency.ring, m.recency.holds }
 
 // Stored says that the first n calls of the [Log] have completed.
 func (m *Machine) Stored(n uint64) {
 	if n <= m.stored {
 		return
 	}
-	m.storedIndex = m.unstored[n-m.stored-1]
+	last := m.unstored[n-m.stored-1]
+	m.storedIndex, m.storedBytes = last.index, last.bytes
 	m.unstored, m.stored = m.unstored[n-m.stored:], n
+	m.rewriteLog()
+	m.recordRepair()
 	m.accept()
 	m.confirm()
 }
+
+// synced reports whether the disk has the history up to the beginning of the session.
+func (m *Machine) synced() bool { return !m.detached && m.stored >= m.barrier }
 
 // confirm tells the others which events this member has, if the session needs that.
 func (m *Machine) confirm() {
 	if m.options.Log == nil {
 		m.storedIndex = m.count
 	}
-	if m.confirmed == nil || m.needs || m.stored < m.barrier || m.told > m.storedIndex {
+	if m.confirmed == nil || m.needs || !m.synced() || m.told > m.storedIndex {
 		return
 	}
 	m.told = m.storedIndex + 1
@@ -138,7 +188,9 @@ func (m *Machine) Restore(image io.Reader) error {
 		return err
 	}
 	m.marked, m.replaying = h.mark, h.session
-	m.apply(m.old)
+	if h.placement == nil || m.options.Store == nil {
+		m.apply(m.old)
+	}
 	return nil
 }
 
@@ -147,12 +199,15 @@ func (m *Machine) Replay(record []byte) error {
 	in := reader{b: record}
 	switch in.u64() {
 	case recordEvent:
-		if e := readEntry(&in); !in.bad {
-			m.held, m.bytes = append(m.held, e), m.bytes+len(e.change)
-			m.apply(1)
+		if e, unapplied := readEntry(&in); !in.bad {
+			m.replayEvent(e, unapplied)
 		}
 	case recordMark:
-		m.marked = readMark(&in)
+		if k := readMark(&in); !k.isNote() || m.options.Store == nil {
+			m.marked = k
+		} else if !m.replayNote(k) {
+			return errRecord
+		}
 		if id := in.u64(); id != 0 {
 			m.descend(id)
 		}
@@ -169,11 +224,21 @@ func (m *Machine) Replay(record []byte) error {
 	return nil
 }
 
+// owners returns the members that have clients in the state or in the events.
+func (m *Machine) owners(events []entry) []Member {
+	owners := slices.Collect(maps.Values(m.clients))
+	for i := range events {
+		owners = append(owners, events[i].by)
+	}
+	slices.SortFunc(owners, Member.compare)
+	return slices.Compact(owners)
+}
+
 // Recovered ends the recovery. The clients in the recovered state count as gone.
 func (m *Machine) Recovered() {
-	m.epoch = m.marked.ring
+	m.epoch, m.recency, m.next = m.marked.ring, m.marked, nil
 	m.recovered, m.served, m.loggedSession, m.replaying = true, false, m.replaying, 0
-	for _, by := range slices.Compact(slices.SortedFunc(maps.Values(m.clients), Member.compare)) {
+	for _, by := range m.owners(m.held) {
 		m.hold(entry{kind: kindGone, by: by})
 	}
 }

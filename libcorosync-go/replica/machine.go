@@ -16,6 +16,8 @@ func (m Member) compare(o Member) int {
 	return cmp.Or(cmp.Compare(m.Node, o.Node), cmp.Compare(m.Process, o.Process))
 }
 
+func (m Member) number() uint64 { return uint64(m.Node)<<32 | uint64(m.Process) }
+
 // Client is somebody who makes changes through a member of its node. It may go on through another
 // one there.
 type Client struct {
@@ -83,6 +85,8 @@ type entry struct {
 
 	index    uint64 // among the events since the last change of the membership
 	protocol int    // under which it is applied
+	token    uint64 // 0 until it is placed
+	origin   *Origin
 }
 
 // Machine is the protocol of one member. Use [NewWith].
@@ -128,30 +132,32 @@ type Machine struct {
 	session
 	journal
 	sender
+	placement
+	voting voting
+	recent recent
 }
 
 // New returns a member with an empty state that speaks only protocol 1. Under that protocol the last ring with quorum
 // wins even if its state is stale or empty, so overlapping faults can lose acknowledged changes. Prefer [NewWith].
 func New(self Member, state State, host Host) *Machine {
 	m := &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
-	m.retiring = make(map[Member]bool)
+	m.retiring, m.modern = make(map[Member]bool), make(map[uint32]uint32)
 	return m
 }
 
 // Phase tells what the member does.
-func (m *Machine) Phase() Phase { return m.phase }
-
-// Stamp is that of the state, with all that has been delivered.
-func (m *Machine) Stamp() Stamp {
-	s := m.stamp
-	for i := m.old; i < len(m.held); i++ {
-		s = s.add(&m.held[i])
+func (m *Machine) Phase() Phase {
+	if m.phase == Running && m.behind && m.old > 0 {
+		return Moving
 	}
-	return s
+	return m.phase
 }
 
+// Stamp is that of the state, with all that has been delivered.
+func (m *Machine) Stamp() Stamp { return m.stampAt(len(m.held)) }
+
 // Serving says that the state is there, and that changes are applied at once.
-func (m *Machine) Serving() bool { return m.phase == Running && !m.frozen }
+func (m *Machine) Serving() bool { return m.Phase() == Running && !m.frozen }
 
 // Backlog returns the number and the size of the events that have been delivered but not applied.
 func (m *Machine) Backlog() (events, bytes int) { return len(m.held), m.bytes }
@@ -165,6 +171,10 @@ func (m *Machine) Members() []Member { return m.members }
 // View takes a change of the membership. left are members that are gone, also if they are back
 // already.
 func (m *Machine) View(members, left []Member) {
+	if m.phase == Outside && m.options.Store != nil && !m.options.Ephemeral {
+		m.reloadRecord()
+	}
+	m.phase = Asking // the departures belong to the next session
 	before := m.members
 	m.members = slices.Clone(members)
 	slices.SortFunc(m.members, Member.compare)
@@ -182,6 +192,7 @@ func (m *Machine) View(members, left []Member) {
 
 // regroup ends the session, and has a round begin.
 func (m *Machine) regroup() {
+	m.behind = m.behind && m.old > 0
 	// Those who come now have none of this.
 	for ; m.old < len(m.held); m.old++ {
 		m.stamp = m.stamp.add(&m.held[m.old])
@@ -190,7 +201,9 @@ func (m *Machine) regroup() {
 		m.floor = m.plan.session.Number + (tokenOrigin+m.count)>>tokenBits
 	}
 	m.session, m.count, m.flowed, m.storedIndex, m.told = session{}, 0, 0, 0, 0
-	clear(m.unstored)
+	for i := range m.unstored {
+		m.unstored[i].index = 0
+	}
 	m.nonce, m.heres, m.saved, m.needs = 0, nil, nil, false
 	if !slices.Contains(m.members, m.self) {
 		m.phase = Outside
@@ -211,7 +224,7 @@ func (m *Machine) Formed(ring uint64) {
 	if !m.postponed {
 		m.previous = m.ring
 	}
-	m.judged, m.postponed, m.force = false, false, false
+	m.judged, m.postponed, m.force, m.vacant = false, false, false, nil
 	m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
 	if m.plan != nil { // a session belongs to one ring
 		m.regroup()
@@ -263,13 +276,17 @@ func (m *Machine) hold(e entry) {
 	if m.bytes += len(e.change); m.bytes > MaxWaiting {
 		m.failure = errWaiting
 	}
-	m.logEvent(&e)
+	if m.options.Store == nil {
+		m.logEvent(&e, 0)
+	}
+	m.place()
 }
 
 // Safe says that all nodes of the ring have the messages up to a place. A change waits for that: if its node was cut off after the
 // answer, the others would go on without it.
 func (m *Machine) Safe(place uint64) {
 	m.safe = place
+	m.accept()
 	m.proceed()
 }
 
@@ -316,6 +333,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		if r.bad || nonce == 0 {
 			return errMessage
 		}
+		m.unsafe = place == 0
 		m.round(nonce)
 	case kindHere:
 		nonce, h := r.u64(), here{epoch: r.u64(), stamp: Stamp{Events: r.u64(), Digest: r.u64()}}
@@ -326,6 +344,7 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 		if r.bad {
 			return errMessage
 		}
+		m.noteProtocol(from, nonce, more)
 		if nonce == m.nonce && m.phase == Asking && m.plan == nil && slices.Contains(m.members, from) {
 			if m.heres[from] = h; more != nil {
 				m.reports[from] = more
@@ -386,13 +405,13 @@ func (m *Machine) decide(place uint64) {
 		return
 	}
 	if len(m.reports) == len(m.members) {
-		m.elect()
+		m.elect(place)
 		return
 	}
 	if m.options.Leases != nil && m.protocol == 2 {
 		m.dropDeparted()
 	}
-	m.protocol = 1
+	m.protocol, m.third, m.behind, m.recent = 1, false, false, recent{}
 	for i := m.old; i < len(m.held); i++ {
 		m.held[i].protocol = 1
 	}
@@ -407,13 +426,14 @@ func (m *Machine) decide(place uint64) {
 	}
 	m.needs = m.stamp != m.winner.stamp
 	m.sent = 0
+	m.place()
 	m.goOn(place)
 }
 
 // proceed applies what can be applied, and sends what can be sent. It waits until all nodes know that this history goes on. Otherwise one
 // that is cut off could take an older one for the later.
 func (m *Machine) proceed() {
-	if m.postponed {
+	if m.extending() {
 		m.renewed()
 	}
 	if m.frozen || m.failure != nil || !m.decided() || !m.quorate || m.since > m.safe {
@@ -455,10 +475,17 @@ func (m *Machine) ready() int {
 func (m *Machine) apply(n int) {
 	for i := range n {
 		e := &m.held[i]
-		if i >= m.old {
-			m.stamp = m.stamp.add(e)
+		if replay := m.protocol == 0; !replay && (!m.third || e.token == 0 && e.protocol == 2) {
+			e.token = m.tokenAt(i) // as members of earlier releases do
 		}
-		m.applying, m.token = e, m.tokenAt(i)
+		m.recent.add(e, m.applied)
+		if m.applied = m.applied.add(e); i >= m.old {
+			m.stamp = m.applied
+		} else if i == m.old-1 && m.applied != m.stamp { // see steps
+			m.applied = m.stamp
+			m.recent.shrink(0)
+		}
+		m.applying, m.token = e, e.token
 		m.one(e)
 	}
 	m.applying = nil
@@ -473,13 +500,13 @@ func (m *Machine) forget(n int) {
 	rest := copy(m.held, m.held[n:])
 	clear(m.held[rest:])
 	m.held = m.held[:rest]
-	m.old = max(m.old-n, 0)
+	m.old, m.placed = max(m.old-n, 0), max(m.placed-n, 0)
 }
 
 func (m *Machine) one(e *entry) {
 	switch {
 	case e.kind == kindChange:
-		if m.clients[e.client] = e.by; m.active {
+		if m.clients[e.client], m.tipAt = e.by, m.applied.Events; m.active {
 			m.tip = m.plan.session.ID
 		} else if m.replaying != 0 {
 			m.tip = m.replaying

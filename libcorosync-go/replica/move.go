@@ -1,6 +1,9 @@
 package replica
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // partsAhead is how many parts the source sends before the first of them has come back.
 const partsAhead = 4
@@ -48,6 +51,7 @@ func (m *Machine) part(whole, offset uint64, b []byte) {
 	}
 	m.saved, m.needs = nil, false
 	m.phase = Running
+	m.place()
 }
 
 // load puts the winner's history in the place of this member's own.
@@ -60,15 +64,19 @@ func (m *Machine) load() {
 	}
 	m.stamp, m.epoch = m.winner.stamp, m.winner.epoch
 	m.lineage, m.tip, m.loggedSession, m.recovered = nil, 0, 0, false
+	m.placement = placement{applied: m.stamp}
+	m.recent.shrink(0)
 	m.resetLog(mark{ring: m.epoch, legacy: true})
+}
+
+// reliedOn reports whether clients of this member have a part in the history up to the round.
+func (m *Machine) reliedOn() bool {
+	return m.served || slices.ContainsFunc(m.held[:m.old], func(e entry) bool { return e.by == m.self })
 }
 
 // abandon drops the events from before the round, and tells the clients that have relied on this history.
 func (m *Machine) abandon() {
-	lost := m.served
-	for i := range m.old {
-		lost = lost || m.held[i].by == m.self
-	}
+	lost := m.reliedOn()
 	m.forget(m.old)
 	if m.served = false; lost {
 		m.host.Lost()

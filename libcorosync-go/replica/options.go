@@ -1,20 +1,50 @@
 package replica
 
 import (
+	"cmp"
 	"io"
 	"time"
 )
 
-// Options enable protocol 2. See docs/replication.md.
+// Options enable protocol 2, and with a Store protocol 3. See docs/replication.md.
 type Options struct {
 	// Env is required.
 	Env Env
-	// Log, optional, makes the state durable. All holders then confirm each change, so the member needs no [Machine.Safe].
+	// Log, optional, makes the state durable. The member then works without [Machine.Safe] too, but each change waits for the
+	// disks of all holders.
 	Log Log
 	// Ephemeral is for a state that dies with its clients. It never waits for a node.
 	Ephemeral bool
 	// Leases, optional, implies Ephemeral. The clients of a departed member then stay in the state until [Machine.Expire].
 	Leases Leases
+
+	// Store, optional, takes the place of ReadRecord, WriteRecord and SetAside of Env. It needs [Machine.Opened].
+	// The rest applies only with it.
+	Store Store
+	// Cluster is the name of the cluster.
+	Cluster string
+	Limits  Limits
+}
+
+// Store keeps all but the log. Its methods do not wait; the host calls [Machine.Completed] for each call, in their order.
+// If one fails, the member must exit.
+type Store interface {
+	// Load reads this node's record, which its processes share.
+	Load()
+	// Save writes the record, unless another process has written a later one.
+	Save(Record)
+	// SaveSnapshot keeps a state that has diverged. SaveChanges keeps changes that the primary lacks, and that this member has
+	// not applied. Both may read on any goroutine.
+	SaveSnapshot(io.Reader)
+	SaveChanges(io.Reader)
+}
+
+// Limits are in bytes. Zero selects the default.
+type Limits struct {
+	// CatchUp bounds the applied changes that are kept for a node that is absent.
+	CatchUp int
+	// Unstored bounds the records that wait for the disk. Beyond it, they are replaced by an image once the disk responds.
+	Unstored int
 }
 
 // Env is what protocol 2 needs besides the [Host]. Its methods may block, and must not call the machine.
@@ -36,6 +66,8 @@ type Outcome struct {
 	Forced bool
 	// Lost: no copy of the latest history has survived. Empty: nor has an older one.
 	Lost, Empty bool
+	// Unverified: too few copies are intact to prove that the latest one has all acknowledged changes.
+	Unverified bool
 	// UnknownLeases: a node may hold a lease that this history does not know. No change is applied until [Machine.Resume].
 	// Outsiders: that node may be outside the ring, so that it has not been told.
 	UnknownLeases, Outsiders bool
@@ -69,10 +101,13 @@ type Leases interface {
 	Superseded()
 }
 
-// NewWith returns a member with an empty state that speaks protocol 2, and protocol 1 while another member needs that.
+// NewWith returns a member with an empty state that speaks the latest protocol that its options and the other members allow.
 func NewWith(self Member, state State, host Host, o Options) *Machine {
 	m := New(self, state, host)
 	o.Ephemeral = o.Ephemeral || o.Leases != nil
-	m.options = o
+	o.Limits = Limits{CatchUp: cmp.Or(o.Limits.CatchUp, defaultCatchUp), Unstored: cmp.Or(o.Limits.Unstored, defaultUnstored)}
+	if m.options = o; o.Store != nil {
+		m.recent.limit = o.Limits.CatchUp
+	}
 	return m
 }

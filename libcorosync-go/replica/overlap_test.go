@@ -122,7 +122,9 @@ func (a *audit) finish() {
 			a.Failf("all nodes are up, and node %d is %v", n.ID, n.Machine.Phase())
 		}
 		for _, w := range a.writes {
-			if !slices.Contains(stateOf(n).done, w.line) && !bytes.Contains(a.setAside, []byte(w.line)) {
+			_, change, _ := strings.Cut(w.line, ": ")
+			saved := bytes.Contains(a.setAside, []byte(w.line)) || bytes.Contains(a.setAside, fmt.Appendf(nil, "bytes %d\n%s\n", len(change), change))
+			if !slices.Contains(stateOf(n).done, w.line) && !saved {
 				a.Failf("node %d has lost %.40q", n.ID, w.line)
 			}
 		}

@@ -26,7 +26,19 @@ type plan struct {
 	outcome Outcome
 
 	continuous map[Member]bool // see Outcome; for an ephemeral state only
+	informed   bool            // likewise: no primary has followed the winning history
+
+	election *election // without the foreign records and copies
+
+	// The rest belongs to protocol 3.
+	cause    Cause
+	best     *report // has the winning history
+	lenient  bool    // the session needs neither the reports nor the disks of all members
+	cut      bool    // see placement.cuts
+	renumber bool    // the unapplied events get new tokens
 }
+
+func (p *plan) waits() bool { return len(p.missing) > 0 || p.cause != LaterState }
 
 // election has the reports of a round, in the order of the members.
 type election struct {
@@ -34,7 +46,8 @@ type election struct {
 	ring      uint64
 	ringNodes []uint32
 
-	present    []uint32 // nodes with a member
+	present    []uint32 // nodes with a report
+	silent     []uint32 // nodes with a member that has not reported
 	configured []uint32 // nil if a member does not know the nodelist
 	known      Record   // the latest established session, and all attempts after it
 }
@@ -86,10 +99,8 @@ func (e *election) absent(nodes []uint32) []uint32 {
 func (e *election) decide(id uint64) plan {
 	best := e.latest()
 	p := plan{winner: best.here, record: e.known}
-	if legacy := e.longest(); e.any(func(r *report) bool {
-		return r.stamp == legacy.stamp && r.is(flagLegacy) && r.epoch >= e.known.Last.Ring
-	}) {
-		p.winner = legacy // protocol 1 keeps no records
+	if legacy, continued := e.legacy(); continued {
+		p.winner = legacy
 		return e.complete(p, id)
 	}
 	sessions := append([]Session{e.known.Last}, e.known.Attempts...)
@@ -125,6 +136,14 @@ func (e *election) decide(id uint64) plan {
 	return e.complete(p, id)
 }
 
+// legacy reports whether a history has continued under protocol 1, which keeps no records.
+func (e *election) legacy() (winner here, continued bool) {
+	winner = e.longest()
+	return winner, e.any(func(r *report) bool {
+		return r.stamp == winner.stamp && r.is(flagLegacy) && r.epoch >= e.known.Last.Ring
+	})
+}
+
 // complete adds the new session to a plan.
 func (e *election) complete(p plan, id uint64) plan {
 	p.session = Session{Number: e.known.Highest(), ID: id, Ring: e.ring, Voters: e.present}
@@ -146,7 +165,9 @@ func (e *election) complete(p plan, id uint64) plan {
 // succeeds reports whether no other partition can have followed session s without a member of this one.
 func (e *election) succeeds(s Session) bool {
 	// A node that has lost its record has forgotten how it voted.
-	votes := e.nodes(func(r *report) bool { return r.record.Highest() > 0 && slices.Contains(s.Voters, r.member.Node) })
+	votes := e.nodes(func(r *report) bool {
+		return r.record.Highest() > 0 && !r.abstains && slices.Contains(s.Voters, r.member.Node)
+	})
 	if 2*len(votes) != len(s.Voters) {
 		return 2*len(votes) > len(s.Voters)
 	}
@@ -208,10 +229,10 @@ func (e *election) decideEphemeral(id uint64) plan {
 	for _, r := range e.reports {
 		p.continuous[r.member] = e.continuous(r)
 	}
-	informed := e.any(func(r *report) bool { return wins(r) && (r.is(flagLegacy) || p.continuous[r.member]) })
+	p.informed = e.any(func(r *report) bool { return wins(r) && (r.is(flagLegacy) || p.continuous[r.member]) })
 	pending := e.any(func(r *report) bool { return wins(r) && r.is(flagUnknownLeases) })
 	p.outcome.Outsiders = e.configured == nil || len(without(e.configured, e.ringNodes)) > 0
 	rivals := e.any(func(r *report) bool { return !wins(r) && r.established != 0 })
-	p.outcome.UnknownLeases = (!informed || pending) && (p.outcome.Outsiders || rivals)
+	p.outcome.UnknownLeases = (!p.informed || pending) && (p.outcome.Outsiders || rivals)
 	return p
 }

@@ -56,7 +56,7 @@ func (r Record) has(s Session) bool {
 
 // attempt adds s. It replaces an earlier attempt with the same voters, which keeps the list short.
 func (r Record) attempt(s Session) Record {
-	same := func(a Session) bool { return slices.Equal(a.Voters, s.Voters) }
+	same := func(a Session) bool { return slices.Equal(a.Voters, s.Voters) && a.Majority == s.Majority }
 	r.Attempts = append(slices.DeleteFunc(slices.Clone(r.Attempts), same), s)
 	return r
 }
@@ -67,6 +67,9 @@ func union(lists ...[]uint32) []uint32 {
 	slices.Sort(all)
 	return slices.Compact(all)
 }
+
+// within returns the nodes that are also in keep.
+func within(nodes, keep []uint32) []uint32 { return without(nodes, without(nodes, keep)) }
 
 // without returns the nodes that are not in remove.
 func without(nodes, remove []uint32) []uint32 {

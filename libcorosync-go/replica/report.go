@@ -20,6 +20,14 @@ type report struct {
 	recent     []uint64 // the end of the lineage
 	configured []uint32
 	record     Record
+
+	// The rest belongs to protocol 3.
+	copy    position
+	applied Stamp
+	recall  uint64 // how many applied events the member can send
+	// vacant is as in Machine.Vacant. unloaded are the nodes whose last member has resigned.
+	vacant, unloaded []uint32
+	abstains         bool // set by an election: the record is not this node's own
 }
 
 type reportFlags uint64
@@ -31,6 +39,14 @@ const (
 	flagForce                     // an administrator overrides the rule
 	flagRetiring                  // the process is about to exit
 	flagUnknownLeases             // see Outcome
+
+	flagPositions      // the member speaks protocol 3
+	flagDamaged        // see voting
+	flagMoved          // see voting
+	flagUnsafe         // its daemon does not report which messages all nodes have
+	flagStalled        // see Machine.Stalled
+	flagMinorityQuorum // see Machine.MinorityQuorum
+	flagForeign        // set by an election: the copy belongs to another history
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {
@@ -42,7 +58,7 @@ func flagIf(condition bool, f reportFlags) reportFlags {
 
 func (r *report) is(f reportFlags) bool { return r.flags&f != 0 }
 
-// append encodes the part of protocol 2. Later protocols may add fields behind it.
+// append encodes the parts of protocols 2 and 3. Later protocols may add fields behind them.
 func (r *report) append(b []byte) []byte {
 	b = appendNumbers(b, uint64(r.flags), r.ring, r.previous, r.holds, r.first, r.established, r.floor)
 	b = appendList(appendList(appendList(b, r.recent), r.vouched), r.configured)
@@ -51,7 +67,30 @@ func (r *report) append(b []byte) []byte {
 	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
 		b = appendList(appendNumbers(b, s.Number, s.ID, s.Ring), s.Voters)
 	}
+	if r.is(flagPositions) {
+		return r.appendPosition(b)
+	}
 	return b
+}
+
+func (r *report) appendPosition(b []byte) []byte {
+	b = r.copy.placed.append(appendNumbers(b, r.copy.identity, r.copy.number, r.copy.session))
+	b = appendNumbers(r.applied.append(appendNumbers(b, r.copy.token)), r.recall)
+	b = appendList(appendList(b, r.vacant), r.unloaded)
+	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
+		b = appendList(appendNumbers(b, s.History, uint64(flagIf(s.Majority, 1))), s.Idle)
+	}
+	return b
+}
+
+func (r *report) readPosition(in *reader) {
+	r.copy = position{identity: in.u64(), number: in.u64(), session: in.u64(), placed: readStamp(in), token: in.u64()}
+	r.applied, r.recall, r.vacant, r.unloaded = readStamp(in), in.u64(), readList[uint32](in), readList[uint32](in)
+	read := func(s *Session) { s.History, s.Majority, s.Idle = in.u64(), in.u64() != 0, readList[uint32](in) }
+	read(&r.record.Last)
+	for i := range r.record.Attempts {
+		read(&r.record.Attempts[i])
+	}
 }
 
 func parseReport(in *reader, from Member, h here) *report {
@@ -65,6 +104,9 @@ func parseReport(in *reader, from Member, h here) *report {
 	r.record.Last = readSession(in)
 	for range attempts {
 		r.record.Attempts = append(r.record.Attempts, readSession(in))
+	}
+	if r.flags &^= flagForeign; r.is(flagPositions) {
+		r.readPosition(in)
 	}
 	return r
 }

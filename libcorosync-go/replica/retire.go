@@ -21,6 +21,9 @@ const (
 // until a third has the state.
 func (m *Machine) Retire() { m.host.Send(message(kindRetire, m.nonce)) }
 
+// Resign is Retire for a member that will not be restarted. Its node stops being a voter while it stays in the ring.
+func (m *Machine) Resign() { m.host.Send(message(kindRetire, m.nonce, 1)) }
+
 // Departure tells whether a member that has called Retire may exit.
 func (m *Machine) Departure() Departure {
 	stays := func(o Member) bool { return !m.retiring[o] }
@@ -42,7 +45,7 @@ func (m *Machine) Expected() []uint32 {
 	if m.plan == nil {
 		return nil
 	}
-	return slices.DeleteFunc(union(m.plan.missing, without(m.plan.record.Holders, m.plan.session.Voters)), func(n uint32) bool {
+	return slices.DeleteFunc(union(m.plan.missing, without(m.plan.record.Holders, m.plan.election.present)), func(n uint32) bool {
 		return !slices.Contains(m.ringNodes, n)
 	})
 }

@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -22,7 +21,8 @@ const (
 // standing is what a member of protocol 2 keeps from round to round.
 type standing struct {
 	options  Options
-	protocol int // of the last complete round
+	protocol int  // of the last complete round, up to 2
+	third    bool // that round followed protocol 3, which the state cannot tell from 2
 
 	ringNodes, configured []uint32
 	previous              uint64 // see report
@@ -33,6 +33,10 @@ type standing struct {
 	recovered, force      bool
 	unknownLeases         bool
 	retiring              map[Member]bool
+
+	unsafe, stalled, minorityQuorum bool              // see reportFlags
+	vacant, unloaded                []uint32          // see report
+	modern                          map[uint32]uint32 // the last process of each node that has spoken protocol 3
 
 	// lineage has the IDs of the sessions that the history went through, and tip that of the last one in which this
 	// member applied a change.
@@ -54,12 +58,19 @@ type session struct {
 	accepted   bool // and the others have been told
 	accepts    map[Member]bool
 	active     bool // established
+	origin     *Origin
+
+	timeouts          int
+	skipping, retried bool   // this member has sent kindSkip, and kindRetry
+	planned           uint64 // place of a message that must be safe before this member accepts
+	commit            uint64 // one more than the index up to which most voters have stored the events
+	streaming         bool   // the source has more to send
 
 	receivers []Member // that lack the state yet
 	// confirmed has one more than the index up to which each holder has the events, on disk if it is durable. It is nil
 	// unless a member is durable.
 	confirmed map[Member]uint64
-	outgoing  io.Reader // the rest of the image, on the source
+	outgoing  []outflow
 	incoming  []io.Reader
 	beat      Heartbeat // own, delivered but not safe yet
 	beatPlace uint64
@@ -71,7 +82,9 @@ func (m *Machine) Nodes(ring, configured []uint32) {
 	changed := !slices.Equal(m.configured, union(configured))
 	m.ringNodes, m.configured = union(ring), union(configured)
 	if changed && m.phase == Waiting {
-		m.host.Send(message(kindRetry, m.nonce))
+		m.retry()
+	} else if changed {
+		m.reconsider()
 	}
 }
 
@@ -97,6 +110,14 @@ func (m *Machine) Protocol() int {
 	return max(m.protocol, 1)
 }
 
+// WireProtocol is like Protocol, but 3 if all members speak that.
+func (m *Machine) WireProtocol() int {
+	if m.third {
+		return 3
+	}
+	return max(m.protocol, 1)
+}
+
 // Token is the fencing token of the event that is being applied: a number that increases along the history, and also
 // after an ephemeral state has been lost. It is 0 under protocol 1.
 func (m *Machine) Token() uint64 { return m.token }
@@ -107,6 +128,14 @@ func (m *Machine) Missing() []uint32 {
 		return nil
 	}
 	return m.plan.missing
+}
+
+// Cause says why the service waits, in phase Waiting.
+func (m *Machine) Cause() Cause {
+	if m.phase != Waiting {
+		return LaterState
+	}
+	return m.plan.cause
 }
 
 // Force makes a waiting service go on with the latest history that its members have.
@@ -123,192 +152,85 @@ func (m *Machine) Owner(c Client) (by Member, known bool) {
 	return by, known
 }
 
-// sendReport answers the round, once it is known whether the ring has quorum.
-func (m *Machine) sendReport() {
-	if !m.owesReport || !m.judged {
-		return
-	}
-	m.owesReport = false
-	record, err := m.options.Env.ReadRecord()
-	if err != nil {
-		m.failure = fmt.Errorf("reading the voting record: %w", err)
-		return
-	}
-	r := report{
-		ring: m.ring, previous: m.previous, holds: m.marked.holds, vouched: m.marked.vouched, first: m.first, established: m.established, floor: m.floor,
-		recent: m.lineage[max(len(m.lineage)-recentLineage, 0):], configured: m.configured, record: record,
-		flags: flagIf(m.options.Log != nil, flagDurable) | flagIf(m.recovered, flagRecovered) | flagIf(m.marked.legacy, flagLegacy) |
-			flagIf(m.force, flagForce) | flagIf(m.retiring[m.self], flagRetiring) | flagIf(m.unknownLeases, flagUnknownLeases),
-	}
-	if m.options.Ephemeral {
-		r.floor = max(r.floor, uint64(max(m.options.Env.Now().UnixNano(), 0)/int64(tokenTick)))
-	}
-	m.host.Send(r.append(message(kindHere, m.nonce, m.epoch, m.stamp.Events, m.stamp.Digest)))
-}
-
-// elect ends a round in which all members speak protocol 2.
-func (m *Machine) elect() {
-	m.protocol = 2
-	reports := make([]*report, len(m.members))
-	for i, member := range m.members {
-		reports[i] = m.reports[member]
-		if reports[i].ring != m.ring { // it was sent in an earlier ring
-			m.regroup()
-			return
-		}
-		if reports[i].is(flagRetiring) {
-			m.retiring[member] = true
-		}
-	}
-	for i := m.old; i < len(m.held); i++ {
-		m.held[i].protocol = 2
-	}
-	e := newElection(reports, m.ringNodes)
-	decide := e.decide
-	if m.options.Ephemeral {
-		decide = e.decideEphemeral
-	}
-	p := decide(m.nonce)
-	m.plan, m.accepts = &p, make(map[Member]bool, len(m.members))
-	if len(p.missing) > 0 {
-		m.phase = Waiting
-	}
-	m.accept()
-}
-
-// accept records the planned session as an attempt, and then tells the others.
-func (m *Machine) accept() {
-	if m.plan == nil || m.phase != Asking || m.frozen || m.accepted || m.failure != nil {
-		return
-	}
-	if !m.attempted {
-		m.attempt()
-	}
-	if m.failure != nil || m.stored < m.barrier {
-		return
-	}
-	m.accepted = true
-	m.sendHeartbeat(kindAccept)
-}
-
-func (m *Machine) attempt() {
-	s := m.plan.session
-	record := m.plan.record.attempt(s)
-	if m.options.Ephemeral {
-		record = Record{Last: s} // for its number only
-	}
-	if !m.writeRecord(record) {
-		return
-	}
-	m.attempted, m.force = true, false
-	if m.first == 0 {
-		m.first = s.Number
-	}
-	if m.stamp == m.plan.winner.stamp {
-		k := m.marked
-		obsolete := func(id uint64) bool { return !record.has(Session{ID: id}) }
-		k.vouched = append(slices.DeleteFunc(slices.Clone(k.vouched), obsolete), s.ID)
-		m.inherit()
-		m.descend(s.ID)
-		m.logMark(k, s.ID)
-		m.barrier = m.logged
-	} else if m.options.Leases != nil {
-		m.options.Leases.Superseded()
-	}
-}
-
-func (m *Machine) writeRecord(r Record) bool {
-	if err := m.options.Env.WriteRecord(r); err != nil {
-		m.failure = fmt.Errorf("writing the voting record: %w", err)
-	}
-	return m.failure == nil
-}
-
-// inherit adds the sessions to the lineage in which no acknowledged change can be missing from this history: those that
-// have led to an equal one, and those that a member vouches for.
-func (m *Machine) inherit() {
-	known := make(map[uint64]bool, len(m.lineage))
-	for _, id := range m.lineage {
-		known[id] = true
-	}
-	for _, member := range m.members {
-		r := m.reports[member]
-		ids := slices.Clone(r.vouched)
-		if r.stamp == m.stamp {
-			ids = append(ids, r.recent...)
-		}
-		for _, id := range ids {
-			if !known[id] {
-				known[id] = true
-				m.descend(id)
-				m.logMark(m.marked, id)
-			}
-		}
-	}
-}
-
-// descend adds a session to the lineage.
-func (m *Machine) descend(id uint64) {
-	m.lineage = append(m.lineage[max(len(m.lineage)+1-maxLineage, 0):], id)
-}
-
-// establish begins the session that all members have accepted.
+// establish begins the session that enough members have accepted.
 func (m *Machine) establish(place uint64) {
 	p := m.plan
-	if !m.options.Ephemeral && !m.writeRecord(Record{Last: p.session, Holders: p.record.Holders, Durable: p.record.Durable}) {
+	if m.attempt(); !m.options.Ephemeral && !p.session.Majority && !m.recordSession() {
 		return
 	}
 	p.outcome.Continuous = p.continuous[m.self]
 	m.active, m.established, m.quorate, m.winner = true, m.ring, true, p.winner
+	m.judged, m.postponed, m.vacant = true, false, nil
 	p.outcome.UnknownLeases = p.outcome.UnknownLeases && m.options.Leases != nil
 	m.unknownLeases = p.outcome.UnknownLeases
-	if slices.ContainsFunc(m.members, func(o Member) bool { return m.reports[o].is(flagDurable) }) {
-		m.confirmed = make(map[Member]uint64)
-	}
-	for _, member := range slices.Backward(m.members) {
-		r := m.reports[member]
-		if r.stamp != p.winner.stamp {
-			m.receivers = append(m.receivers, member)
-			continue
-		}
-		if m.source = member; m.confirmed != nil {
-			m.confirmed[member] = 0
-		}
-	}
-	if m.needs = m.stamp != p.winner.stamp; m.needs {
+	m.assignRoles()
+	if m.needs = !m.holding(); m.needs {
 		m.phase = Moving
 	} else {
-		m.phase, m.recovered = Running, false
-		m.logMark(mark{holds: p.session.Number, ring: m.ring}, 0)
-		m.logEstablished()
-		m.barrier = m.logged
+		m.phase, m.behind = Running, m.behind || m.recovered && m.options.Store != nil
+		m.beginSession()
+		m.holdHistory()
 	}
 	m.goOn(place)
 	m.options.Env.Established(p.outcome)
-	if m.source == m.self && len(m.receivers) > 0 {
+	if m.streaming = len(m.receivers) > 0; m.streaming && m.source == m.self {
 		m.beginTransfer()
+	}
+	m.limitRecent()
+	m.reconsider()
+}
+
+// assignRoles names the receivers, their source, and the members whose confirmations count.
+func (m *Machine) assignRoles() {
+	var source *report
+	for _, r := range m.plan.election.reports {
+		if !m.plan.holds(r) {
+			m.receivers = append(m.receivers, r.member)
+		} else if source == nil || m.third && r.recall > source.recall {
+			source, m.source = r, r.member
+		}
+	}
+	if m.plan.election.any(has(flagDurable)) {
+		m.confirmed = make(map[Member]uint64)
+	}
+	m.origin = &Origin{Ring: m.ring, Nodes: m.ringNodes}
+	for _, member := range m.members {
+		m.origin.Members = append(m.origin.Members, member.Node)
+		if m.confirmed != nil && (!slices.Contains(m.receivers, member) || m.countsFromStart(member)) {
+			m.confirmed[member] = 0
+		}
 	}
 }
 
-// deliverSession handles the messages that only protocol 2 has. Each begins with the nonce of its round.
+// holdHistory is called when this member has the history of the session, and has given all of it to the log.
+func (m *Machine) holdHistory() {
+	m.barrier, m.recovered, m.voting.damaged, m.voting.moved = m.logged, false, false, false
+	m.recordRepair()
+}
+
+// deliverSession handles the messages that protocol 1 lacks. Each begins with the nonce of its round.
 func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) error {
 	nonce := in.u64()
 	current := m.plan != nil && nonce == m.nonce
 	switch k {
-	case kindAccept, kindHeartbeat:
+	case kindAccept, kindAgree, kindHeartbeat:
 		beat := Heartbeat{Sent: time.Duration(in.u64()), Duration: time.Duration(in.u64())}
 		if in.bad {
 			break
 		}
 		m.heard(from, beat, current, place)
-		if k == kindAccept && current && m.phase == Asking {
-			if m.accepts[from] = true; len(m.accepts) == len(m.members) {
+		if k != kindHeartbeat && (k == kindAgree) == m.third && current && m.phase == Asking && m.reports[from] != nil {
+			if m.accepts[from] = true; m.plan.acceptedBy(m.accepts, m.options.Ephemeral) {
 				m.establish(place)
 			}
 		}
-	case kindChunk:
-		if last := in.u64() != 0; !in.bad && current && m.active && from == m.source {
-			m.chunk(in.b, last)
+	case kindSkip:
+		if silent := readList[uint64](in); !in.bad && nonce == m.nonce && m.phase == Asking && m.plan == nil && m.options.Store != nil {
+			m.skip(silent, place)
+		}
+	case kindChunk, kindSuffix:
+		if end := in.u64(); !in.bad && current && m.active && from == m.source {
+			m.chunk(k, in.b, end)
 		}
 	case kindConfirm:
 		if index := in.u64(); !in.bad && current && m.active {
@@ -321,7 +243,9 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 			m.regroup()
 		}
 	case kindRetire:
-		m.retiring[from] = true
+		if m.retiring[from] = true; len(in.b) > 0 && in.u64() == 1 {
+			m.unloaded = union(m.unloaded, []uint32{from.Node})
+		}
 	case kindExpire:
 		by := Member{Node: uint32(in.u64()), Process: uint32(in.u64())}
 		if client := in.u64(); !in.bad && current && m.active && !slices.Contains(m.members, by) {
@@ -338,32 +262,11 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 	return nil
 }
 
-// committed returns the index up to which events may be applied. ok is false if none may.
-func (m *Machine) committed() (index uint64, ok bool) {
-	index = m.count
-	if !m.active {
-		return index, true
-	}
-	for _, confirmed := range m.confirmed {
-		if confirmed == 0 {
-			return 0, false
-		}
-		index = min(index, confirmed-1)
-	}
-	if len(m.receivers) > 0 {
-		// The receivers buffer all changes meanwhile. And an acknowledgement must not rest on a minority of the voters.
-		minority := !m.options.Ephemeral && 2*len(m.holders(false)) < len(m.plan.session.Voters)
-		if minority || m.flowed > MaxWaiting/2 {
-			return 0, false
-		}
-	}
-	return index, !m.unknownLeases
-}
-
 // holders returns the nodes that have the state. If staying is set, it leaves out members that retire.
 func (m *Machine) holders(staying bool) (nodes []uint32) {
 	for _, member := range m.members {
-		if !slices.Contains(m.receivers, member) && (!staying || !m.retiring[member]) {
+		silent := m.third && m.reports[member] == nil
+		if !silent && !slices.Contains(m.receivers, member) && (!staying || !m.retiring[member]) {
 			nodes = append(nodes, member.Node)
 		}
 	}

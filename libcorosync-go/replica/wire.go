@@ -22,11 +22,16 @@ const (
 	kindChunk     // 1 for the last one, bytes of an image
 	kindConfirm   // index of an event
 	kindRetry     // begins another round
-	kindRetire    // the sender is about to exit
+	kindRetire    // the sender is about to exit; 1 may follow if it is being unloaded
 	kindHeartbeat // time of sending, duration of the lease
 	kindExpire    // member, client
 	kindResume    // unknown leases have ended
 	kindBatch     // events, each with its length
+
+	// Protocol 3. Each begins with the nonce of the round.
+	kindAgree  // kindAccept for a plan of protocol 3
+	kindSkip   // members whose reports the round does not wait for
+	kindSuffix // 1 for the last one, or 2 if an image follows it; bytes of the events that receivers have missed
 )
 
 // isEvent reports a kind of message that has a place in the history.

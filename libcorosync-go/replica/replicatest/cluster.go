@@ -37,6 +37,8 @@ type Cluster struct {
 	Runs func(n *Node) bool
 	// Protocol1, optional, says whether a process that starts is of release 06049e7.
 	Protocol1 func(n *Node) bool
+	// Protocol2, optional, says the same for release 1bd4f04.
+	Protocol2 func(n *Node) bool
 
 	Nodes []*Node
 	parts [][]*Node // each with its own ring
@@ -222,6 +224,7 @@ func (c *Cluster) thaw(n *Node) {
 	case n.Machine == nil:
 	case c.quorate(c.part(n)):
 		n.Machine.Alone(len(c.part(n)) == 1)
+		n.Machine.Vacant(c.vacant())
 		n.Machine.Thaw()
 	default:
 		n.Machine.Deny()
@@ -257,7 +260,7 @@ func (c *Cluster) deliver(from, to []*Node) bool {
 		}
 		n.place++
 		place := n.place
-		if c.Durable && c.Protocol1 == nil && n.disk.durable {
+		if c.Protocol1 == nil && n.disk.durable && n.disk.blocking {
 			place = 0
 		}
 		if err := n.Machine.Deliver(sender.self, place, bytes.Clone(msg)); err != nil {
@@ -346,6 +349,10 @@ func (c *Cluster) Step() {
 	case x < 150:
 		if n.Machine != nil {
 			n.Machine.Safe(n.place)
+		}
+	case x < 154:
+		if n.Machine != nil {
+			n.Machine.Timeout()
 		}
 	case x < 188:
 		c.thaw(n)

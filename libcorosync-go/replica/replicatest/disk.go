@@ -9,7 +9,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
-// disk is what a node keeps across a crash. It implements replica.Env and replica.Log.
+// disk is what a node keeps across a crash. It implements replica.Env, replica.Store and replica.Log.
 type disk struct {
 	n       *Node
 	durable bool
@@ -20,6 +20,37 @@ type disk struct {
 	// pending are the writes that a crash would lose, and written counts the others of this process.
 	pending []func()
 	written uint64
+	// calls are those of replica.Store, which a blocking process does not use.
+	calls    []func()
+	blocking bool
+}
+
+func (d *disk) Load() { d.calls = append(d.calls, func() {}) }
+
+func (d *disk) Save(r replica.Record) { d.calls = append(d.calls, func() { d.record = r }) }
+
+func (d *disk) SaveSnapshot(r io.Reader) {
+	_ = d.SetAside(r) // it never fails
+	d.Load()
+}
+
+// SaveChanges reports them only with TwoNode. Otherwise these disks lose nothing, so they were never acknowledged.
+func (d *disk) SaveChanges(r io.Reader) {
+	if d.n.c.TwoNode {
+		_ = d.SetAside(r)
+	}
+	d.Load()
+}
+
+// complete ends the oldest call of replica.Store. It reports whether there was one.
+func (d *disk) complete() bool {
+	if len(d.calls) == 0 {
+		return false
+	}
+	d.calls[0]()
+	d.calls = d.calls[1:]
+	d.n.Machine.Completed(d.record)
+	return true
 }
 
 func (d *disk) ReadRecord() (replica.Record, error) { return d.record, nil }
@@ -71,7 +102,7 @@ func (d *disk) flush(count int) bool {
 // compact replaces the log by an image, as a host does when the log has grown.
 func (d *disk) compact() {
 	d.flush(len(d.pending))
-	if len(d.pending) > 0 {
+	if len(d.pending) > 0 || !d.n.Machine.Compactable() {
 		return
 	}
 	image, err := d.n.Machine.Image()
@@ -98,6 +129,7 @@ func (d *disk) recover(m *replica.Machine) (err error) {
 // newMachine returns the machine of a process that starts.
 func (c *Cluster) newMachine(n *Node) *replica.Machine {
 	n.disk.n, n.disk.pending, n.disk.written, n.disk.durable = n, nil, 0, false
+	n.disk.calls, n.disk.blocking = nil, c.Protocol2 != nil && c.Protocol2(n)
 	if c.Protocol1 != nil && c.Protocol1(n) {
 		return replica.New(n.self, n.State, host{n})
 	}
@@ -105,7 +137,12 @@ func (c *Cluster) newMachine(n *Node) *replica.Machine {
 	if n.disk.durable = c.Durable && (c.Volatile == nil || !c.Volatile(n)); n.disk.durable {
 		options.Log = &n.disk
 	}
+	if !n.disk.blocking {
+		options.Store = &n.disk
+		options.Limits = replica.Limits{CatchUp: 1 << (10 + c.R.Intn(14)), Unstored: 1 << (10 + c.R.Intn(14))}
+	}
 	m := replica.NewWith(n.self, n.State, host{n}, options)
+	m.Opened(n.disk.record, false)
 	if n.disk.durable {
 		if err := n.disk.recover(m); err != nil {
 			c.Failf("%v: %v", n.self, err)
@@ -116,6 +153,9 @@ func (c *Cluster) newMachine(n *Node) *replica.Machine {
 
 // write lets the disk of a node make some progress.
 func (c *Cluster) write(n *Node) {
+	if n.Machine != nil {
+		n.disk.complete()
+	}
 	switch {
 	case n.Machine == nil || !n.disk.durable:
 	case c.R.Intn(50) == 0:
@@ -128,7 +168,7 @@ func (c *Cluster) write(n *Node) {
 // flush completes all writes of a part. It reports whether there were any.
 func (c *Cluster) flush(p []*Node) (some bool) {
 	for _, n := range p {
-		some = n.Machine != nil && n.disk.flush(len(n.disk.pending)) || some
+		some = n.Machine != nil && (n.disk.complete() || n.disk.flush(len(n.disk.pending))) || some
 	}
 	return some
 }

@@ -70,6 +70,11 @@ func (c *Cluster) overlap(p []*Node, n *Node) {
 	}
 }
 
+// vacant returns the nodes that never run the service.
+func (c *Cluster) vacant() []uint32 {
+	return ids(slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return c.Runs == nil || c.Runs(n) }))
+}
+
 // waits reports whether the service of a part waits for other nodes.
 func waits(p []*Node) bool {
 	return slices.ContainsFunc(p, func(n *Node) bool { return n.Machine != nil && n.Machine.Phase() == replica.Waiting })

@@ -1,0 +1,176 @@
+package replica
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"slices"
+)
+
+const (
+	// defaultCatchUp is Limits.CatchUp. While all nodes are present, only what may be in flight when one leaves is kept: these
+	// fractions of it, for a state on disk and in memory.
+	defaultCatchUp              = 64 << 20
+	durableShare, inMemoryShare = 4, 64
+	// eventCost is about the memory that a kept event takes besides its change.
+	eventCost = 160
+)
+
+var errSuffix = errors.New("the received changes do not continue this copy")
+
+// recent has the last applied events, for members that have missed them.
+type recent struct {
+	events       []step
+	bytes, limit int
+}
+
+// step is an event and the stamp before it.
+type step struct {
+	entry
+	before Stamp
+}
+
+// add is called before the state gets the event, because the state may change its bytes.
+func (r *recent) add(e *entry, before Stamp) {
+	cost := eventCost + len(e.change)
+	if r.shrink(r.limit - cost); cost <= r.limit {
+		s := step{*e, before}
+		s.change = bytes.Clone(e.change)
+		r.events, r.bytes = append(r.events, s), r.bytes+cost
+	}
+}
+
+func (r *recent) shrink(limit int) {
+	for len(r.events) > 0 && r.bytes > limit {
+		r.bytes -= eventCost + len(r.events[0].change)
+		r.events[0], r.events = step{}, r.events[1:]
+	}
+}
+
+// limitRecent keeps as many events as another node may come to need.
+func (m *Machine) limitRecent() {
+	p, limit := m.plan, m.options.Limits.CatchUp
+	switch {
+	case !m.third || len(m.configured) == 1 && len(m.members) == 1:
+		limit = 0
+	case m.options.Log != nil && len(m.receivers) > 0, len(without(p.record.Holders, union(p.election.present, p.session.Idle))) > 0:
+	case m.options.Log != nil:
+		limit /= durableShare
+	default:
+		limit /= inMemoryShare
+	}
+	m.recent.limit = limit
+	m.recent.shrink(limit)
+}
+
+// steps returns the events that lead to the beginning of the session, and a last step with the stamp there.
+func (m *Machine) steps() []step {
+	steps, s := slices.Clip(m.recent.events), m.applied
+	for i := range m.old {
+		steps, s = append(steps, step{m.held[i], s}), s.add(&m.held[i])
+	}
+	if s != m.stamp { // an earlier release has sent them, without the stamp of its state
+		steps = nil
+	}
+	return append(steps, step{before: m.stamp})
+}
+
+// resumeAt returns the first step that a receiver lacks, or -1 if it needs an image. Equal stamps prove that what it keeps is
+// a prefix of this history.
+func (m *Machine) resumeAt(steps []step, r *report) int {
+	find := func(s Stamp) int {
+		if i := s.Events - steps[0].before.Events; i < uint64(len(steps)) && steps[i].before == s {
+			return int(i)
+		}
+		return -1
+	}
+	blank := r.copy.placed.Events == 0 && r.stamp != m.stamp // a snapshot is usually smaller than all events
+	if r.is(flagForeign) || blank || m.plan.renumber && r.applied != m.applied {
+		return -1
+	}
+	if i := find(r.copy.placed); i > 0 && steps[i-1].token == r.copy.token {
+		return i
+	}
+	return find(r.applied)
+}
+
+// suffix returns the stream that brings lagging receivers up to date, or nil, and whether others need an image. The stream
+// has the receivers, the position from which each continues, and the header of an image without a snapshot.
+func (m *Machine) suffix() (stream io.Reader, others bool) {
+	steps := m.steps()
+	first := len(steps)
+	var members, positions []uint64
+	for _, member := range m.receivers {
+		if i := m.resumeAt(steps, m.reports[member]); i >= 0 {
+			first, members, positions = min(first, i), append(members, member.number()), append(positions, steps[i].before.Events)
+		}
+	}
+	if len(members) == 0 {
+		return nil, true
+	}
+	h := m.header(m.old)
+	h.held, h.placement.applied = make([]entry, 0, len(steps)-first), steps[first].before
+	for _, s := range steps[first : len(steps)-1] {
+		h.held = append(h.held, s.entry)
+	}
+	return io.MultiReader(bytes.NewReader(appendList(appendList(nil, members), positions)), bytes.NewReader(h.encode())),
+		len(members) < len(m.receivers)
+}
+
+// receiveSuffix continues this member's copy, if the stream is meant for it.
+func (m *Machine) receiveSuffix(stream io.Reader) error {
+	b, _ := io.ReadAll(stream) // from memory
+	in := reader{b: b}
+	members, positions := readList[uint64](&in), readList[uint64](&in)
+	i := slices.Index(members, m.self.number())
+	if i < 0 || len(members) != len(positions) {
+		return nil
+	}
+	h, err := readImage(bytes.NewReader(in.b))
+	if err != nil {
+		return err
+	}
+	keep, missing := positions[i]-(m.stamp.Events-uint64(m.old)), h.stamp.Events-positions[i]
+	if h.placement == nil || keep > uint64(m.placed) || missing > uint64(len(h.held)) {
+		return errSuffix
+	}
+	return m.extend(&h, int(keep), h.held[len(h.held)-int(missing):])
+}
+
+// extend replaces the held events from before the session, after the first keep, by those of the primary.
+func (m *Machine) extend(h *image, keep int, events []entry) error {
+	s, common := m.stampAt(keep), keep
+	for i := range events {
+		next := s.add(&events[i])
+		if common == keep+i && common < m.placed && s.add(&m.held[common]) == next {
+			common++
+		}
+		s = next
+	}
+	if s != h.stamp {
+		return errSuffix
+	}
+	m.keepUnapplied(h, common)
+	lost := m.stamp != h.stamp && m.reliedOn()
+	m.detached = m.detached || keep < m.placed && m.options.Log != nil // a log cannot be truncated
+	m.held = slices.Concat(m.held[:keep], events, m.held[m.old:])
+	m.old, m.stamp, m.bytes = keep+len(events), s, 0
+	for i := range m.held {
+		m.bytes += len(m.held[i].change)
+	}
+	for m.placed = keep; m.placed < m.old; {
+		m.logPlaced()
+	}
+	m.identity, m.cuts, m.lastToken = h.placement.identity, h.placement.cuts, h.placement.lastToken
+	m.lineage, m.loggedSession = h.lineage, h.session
+	if m.tip != 0 && !h.contains(m.tip, m.tipAt) { // the stamps have proved more than the lineage says
+		m.tip = h.session
+	}
+	m.logPlacement(true)
+	if lost {
+		m.served = false
+		m.host.Lost()
+	}
+	m.caughtUp()
+	return m.failure
+}

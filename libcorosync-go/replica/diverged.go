@@ -1,0 +1,66 @@
+package replica
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+)
+
+// contains reports whether the history is known to have all that a session has acknowledged up to a position.
+func (h *image) contains(session, position uint64) bool {
+	if h.placement != nil {
+		if end, cut := h.placement.cuts[session]; cut && position > end {
+			return false
+		}
+	}
+	return slices.Contains(h.lineage, session)
+}
+
+// keepDiverged saves what this member has, unless it is known to be a prefix of the history that replaces it.
+func (m *Machine) keepDiverged(h *image) error {
+	if m.tip == 0 || m.options.Ephemeral || h.contains(m.tip, m.tipAt) {
+		m.keepUnapplied(h, 0)
+		return nil
+	}
+	snapshot, err := m.stream()
+	if err == nil && m.options.Store == nil {
+		err = m.options.Env.SetAside(snapshot)
+	} else if err == nil {
+		m.keepUnapplied(h, 0)
+		m.suspendLog()
+		m.options.Store.SaveSnapshot(snapshot)
+	}
+	if err != nil {
+		return fmt.Errorf("saving the diverged history: %w", err)
+	}
+	return nil
+}
+
+// keepUnapplied saves the placed changes after the first common events, if another member may have acknowledged them.
+// docs/replication.md specifies the format.
+func (m *Machine) keepUnapplied(h *image, common int) {
+	if m.options.Store == nil || m.options.Ephemeral {
+		return
+	}
+	var text []byte
+	for i := common; i < m.placed; i++ {
+		e, position := &m.held[i], m.stamp.Events-uint64(m.old)+uint64(i)+1
+		if e.kind == kindChange && !h.contains(m.loggedSession, position) {
+			text = fmt.Appendf(text, "change %d node %d bytes %d\n%s\n", position, e.client.Node, len(e.change), e.change)
+		}
+	}
+	if len(text) > 0 {
+		m.suspendLog()
+		m.options.Store.SaveChanges(bytes.NewReader(text))
+	}
+}
+
+// suspendLog leaves the log as it is until the next call of the Store has completed.
+func (m *Machine) suspendLog() {
+	m.detached = m.options.Log != nil
+	m.suspended++
+	m.voting.expect(func(Record) {
+		m.suspended--
+		m.rewriteLog()
+	})
+}

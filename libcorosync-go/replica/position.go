@@ -1,0 +1,138 @@
+package replica
+
+import (
+	"maps"
+	"slices"
+)
+
+// An event of a member with a [Store] goes through three stages:
+//
+//	delivered  it is held in memory, and part of the stamp
+//	placed     a session has given it a position and a token, which never change, and it is in the log
+//	applied    it is committed
+//
+// Nothing is placed outside a primary, and a recovery applies only what is known to be committed. So the copy of a node that
+// has been absent is normally a prefix of the primary's history.
+
+// Origin describes the session in which an event was ordered. It must not be changed.
+type Origin struct {
+	Ring           uint64
+	Nodes, Members []uint32
+}
+
+// Origin is that of the event that is being applied. It is nil at other times, and if an earlier release has stored the event.
+func (m *Machine) Origin() *Origin {
+	if m.applying == nil {
+		return nil
+	}
+	return m.applying.origin
+}
+
+// placement is what protocol 3 adds to a history.
+type placement struct {
+	identity  uint64 // see Session.History
+	applied   Stamp  // of the state
+	placed    int    // events at the front of held
+	lastToken uint64 // of the last placed event
+	tipAt     uint64 // position of the last applied change
+	// cuts has the position at which the history left a session, if it continued from a disk. That may have lost
+	// acknowledged changes. It has all of those of the other sessions in the lineage.
+	cuts map[uint64]uint64
+	// behind says that the state lacks acknowledged changes until the events from before the session are applied.
+	behind bool
+}
+
+// position is where a copy stands in its history.
+type position struct {
+	identity        uint64
+	number, session uint64 // of the last session whose beginning it has
+	placed          Stamp
+	token           uint64
+}
+
+func (m *Machine) position() position {
+	return position{m.identity, m.marked.holds, m.loggedSession, m.stampAt(m.placed), m.lastToken}
+}
+
+// stampAt returns the stamp of the history with the first n held events.
+func (m *Machine) stampAt(n int) Stamp {
+	s, from := m.stamp, m.old
+	if n < m.old {
+		s, from = m.applied, 0
+	}
+	for i := from; i < n; i++ {
+		s = s.add(&m.held[i])
+	}
+	return s
+}
+
+// place makes the delivered events part of the history, if this member has that of the primary.
+func (m *Machine) place() {
+	if m.options.Store == nil || !m.decided() || m.needs {
+		return
+	}
+	for m.placed < len(m.held) {
+		e := &m.held[m.placed]
+		if e.token, e.origin = m.tokenAt(m.placed), m.origin; m.third {
+			e.protocol = 2
+		}
+		m.logPlaced()
+	}
+}
+
+// beginSession continues this member's history in the session that has been established. The log names the session only
+// after all that the session begins with.
+func (m *Machine) beginSession() {
+	p := m.plan
+	if p.cut {
+		m.cutLineage()
+	}
+	if p.renumber {
+		m.placed = 0
+	}
+	m.place()
+	var id uint64
+	if m.third {
+		m.identity, id = p.session.History, p.session.ID
+		m.descend(id)
+	}
+	m.logPlacement(false)
+	m.logMark(mark{holds: p.session.Number, ring: m.ring}, id)
+	m.logEstablished()
+}
+
+// cutLineage notes that the history has its last session, and the attempts after that, only up to here.
+func (m *Machine) cutLineage() {
+	cuts, end := make(map[uint64]uint64), m.stampAt(m.placed).Events
+	open := !slices.Contains(m.lineage, m.loggedSession)
+	for _, id := range m.lineage {
+		open = open || id == m.loggedSession
+		if earlier, cut := m.cuts[id]; cut {
+			cuts[id] = earlier
+		} else if open {
+			cuts[id] = end
+		}
+	}
+	m.cuts = cuts
+}
+
+func appendCuts(b []byte, cuts map[uint64]uint64) []byte {
+	b = appendNumbers(b, uint64(len(cuts)))
+	for _, id := range slices.Sorted(maps.Keys(cuts)) {
+		b = appendNumbers(b, id, cuts[id])
+	}
+	return b
+}
+
+func readCuts(in *reader) map[uint64]uint64 {
+	cuts := make(map[uint64]uint64)
+	for range in.count() {
+		id := in.u64()
+		cuts[id] = in.u64()
+	}
+	return cuts
+}
+
+func (s Stamp) append(b []byte) []byte { return appendNumbers(b, s.Events, s.Digest) }
+
+func readStamp(in *reader) Stamp { return Stamp{Events: in.u64(), Digest: in.u64()} }
