@@ -47,8 +47,8 @@ func (j *journal) Load(b []byte) error {
 	return json.Unmarshal(b, j)
 }
 
-// member runs a server until the returned function is called, which returns what Run has returned.
-func member(t *testing.T, name, version string, process uint32, l net.Listener) (stop func() error) {
+// startMember runs a server until the returned function is called, which returns what Run has returned.
+func startMember(t *testing.T, name, version string, process uint32, l net.Listener) (stop func() error) {
 	t.Helper()
 	j := &journal{Present: map[string]bool{}}
 	s := &Server{Name: name, Version: version, Service: j, process: process, listener: l, ready: make(chan struct{})}
@@ -125,7 +125,7 @@ func (c *Conn) journal(t *testing.T) (j journal) {
 func TestClient(t *testing.T) {
 	skipWithoutDaemon(t)
 	l := listener(t, "one")
-	member(t, "one", "7", 101, l)
+	startMember(t, "one", "7", 101, l)
 	events := make(chan string, 1)
 	c := dial(t, "one", Options{Event: func(b []byte) { events <- string(b) }})
 	if c.Version() != "7" {
@@ -156,7 +156,7 @@ func TestReplace(t *testing.T) {
 	skipWithoutDaemon(t)
 	l := listener(t, "two")
 	defer l.Close()
-	stop := member(t, "two", "1", 201, again(t, l))
+	stop := startMember(t, "two", "1", 201, again(t, l))
 	const clients, changes = 8, 400
 	conns := make([]*Conn, clients)
 	for i := range conns {
@@ -181,7 +181,7 @@ func TestReplace(t *testing.T) {
 		}()
 	}
 	<-begun
-	member(t, "two", "2", 202, again(t, l))
+	startMember(t, "two", "2", 202, again(t, l))
 	// The second member has the state when it lets clients in.
 	for version := ""; version != "2"; {
 		probe := dial(t, "two", Options{})
@@ -209,7 +209,7 @@ func TestReplace(t *testing.T) {
 // A service that ends without a successor tells its clients.
 func TestEnd(t *testing.T) {
 	skipWithoutDaemon(t)
-	stop := member(t, "three", "1", 301, listener(t, "three"))
+	stop := startMember(t, "three", "1", 301, listener(t, "three"))
 	c := dial(t, "three", Options{})
 	c.mustChange(t, "a", "1")
 	if err := stop(); err != nil {

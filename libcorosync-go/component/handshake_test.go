@@ -25,14 +25,14 @@ func TestReplaceDuringHandshake(t *testing.T) {
 	skipWithoutDaemon(t)
 	l := listener(t, "handshake")
 	old := closeNotifier{again(t, l), make(chan struct{})}
-	stop := member(t, "handshake", "1", 401, old)
+	stop := startMember(t, "handshake", "1", 401, old)
 	conn, err := net.DialUnix("unix", nil, address("handshake"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
 	_ = dial(t, "handshake", Options{}).Close() // accepted after conn
-	member(t, "handshake", "2", 402, l)
+	startMember(t, "handshake", "2", 402, l)
 	for version := ""; version != "2"; {
 		probe := dial(t, "handshake", Options{})
 		version = probe.Version()

@@ -6,46 +6,33 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 const (
-	tickInterval, leaseTickInterval = time.Second, 100 * time.Millisecond
-	// watchdogTimeout is how long a method of the service may take before the supervisor restarts the process. A commit
-	// may take diskTimeout before that time begins.
+	reportInterval = time.Second
+	// watchdogTimeout is how long a method of the service may take before the supervisor restarts the process.
 	watchdogTimeout = 15 * time.Second
-	diskTimeout     = 5 * time.Second
 
-	// handOverTimeout bounds an orderly stop. Within it, a round may take roundTimeout, and a node whose service has not
-	// started yet is awaited for startTimeout.
+	// handOverTimeout bounds an orderly stop. Within it, a round may take roundTimeout.
 	handOverTimeout = time.Minute
 	roundTimeout    = 20 * time.Second
-	startTimeout    = 3 * time.Second
 	// leaveTimeout bounds the stop of a service whose state need not be handed over.
 	leaveTimeout = time.Second
 )
 
 // monitor does the periodic work until ctx ends. It needs the mutex, so a hung service stops feeding the watchdog.
 func (s *Server) monitor(ctx context.Context) {
-	interval := tickInterval
-	if s.Leases {
-		interval = leaseTickInterval
-	}
-	ticker := time.NewTicker(interval)
+	ticker := time.NewTicker(reportInterval)
 	defer ticker.Stop()
-	var reported time.Time
+	s.Do(s.reportHealth)
 	for {
-		s.Do(func() {
-			if s.Leases {
-				s.lease.tick()
-			}
-			if time.Since(reported) > tickInterval-leaseTickInterval {
-				reported = time.Now()
-				s.reportHealth()
-			}
-		})
 		select {
+		case <-s.timer.C:
+			s.input(s.core.Tick)
 		case <-ticker.C:
+			s.Do(s.reportHealth)
 		case <-ctx.Done():
 			return
 		}
@@ -54,14 +41,8 @@ func (s *Server) monitor(ctx context.Context) {
 
 // reportHealth feeds the watchdog, and logs a wait that has lasted since the previous call.
 func (s *Server) reportHealth() {
-	if s.storage.Log == nil || s.storage.Busy() < diskTimeout {
-		s.notices.Watchdog(watchdogTimeout)
-	}
-	problem, advice := s.gate.reason, "See corosync-fence status"
-	var waiting waitingError
-	if errors.As(s.refusal(), &waiting) {
-		problem, advice = "waiting "+string(waiting), "If that state is permanently lost, run: corosync-cfgtool --force-primary "+s.Name
-	}
+	s.notices.Watchdog(watchdogTimeout)
+	problem, advice := s.diagnose()
 	lasting := problem == "" || problem == s.suspected
 	if s.suspected = problem; !lasting || problem == s.problem {
 		return
@@ -75,14 +56,32 @@ func (s *Server) reportHealth() {
 	}
 }
 
+// diagnose returns what an administrator should know, if anything.
+func (s *Server) diagnose() (problem, advice string) {
+	force := "corosync-cfgtool --force-primary " + s.Name
+	var waiting waitingError
+	switch cause := s.machine.Cause(); {
+	case errors.As(s.core.Refusal(), &waiting):
+		return "waiting " + string(waiting), map[replica.Cause]string{
+			replica.LaterState:      "If that state is permanently lost, run: ",
+			replica.NoHistory:       "If the service is new, or its state is permanently lost, run: ",
+			replica.NoIntactCopy:    "Restore a node's state directory, or continue with what is readable: ",
+			replica.UnrelatedCopies: "On a node with the right state, run: ",
+		}[cause] + force
+	case s.core.FencingReason() == "" && s.core.Stalled():
+		return "the disk of the state directory is not responding", "This node does not count towards the majority meanwhile"
+	}
+	return s.core.FencingReason(), "See corosync-fence status"
+}
+
 // handOver returns when this member may exit: another one has the state, nobody can take it, or time is up.
-func (s *Server) handOver(life context.Context) {
+func (s *Server) handOver(life context.Context, unloaded bool) {
 	const poll, extension = 5 * time.Millisecond, 5 * time.Second
 	limit := handOverTimeout
 	if s.Ephemeral || s.Leases {
 		limit = leaveTimeout
 	}
-	s.Do(s.retire)
+	s.Do(func() { s.core.Retire(unloaded) })
 	begin := time.Now()
 	decided, extended, announced := begin, begin, false
 	for done := false; !done && life.Err() == nil; {
@@ -92,8 +91,8 @@ func (s *Server) handOver(life context.Context) {
 			if departure != replica.Undecided {
 				decided = time.Now()
 			}
-			alone := departure == replica.LastCopy || s.blocked() != nil
-			starting := time.Since(begin) < startTimeout && len(s.machine.Expected()) > 0 && (s.free || s.quorate)
+			alone := departure == replica.LastCopy || s.core.Blocked() != nil
+			starting := time.Since(begin) < member.StartTimeout && len(s.machine.Expected()) > 0 && s.core.Quorate()
 			if departure == replica.Dispensable || alone && !starting {
 				done = true
 				return
@@ -113,19 +112,10 @@ func (s *Server) handOver(life context.Context) {
 	}
 }
 
-// retire ends the lease, and tells the others that this member is about to exit.
-func (s *Server) retire() {
-	if s.retiring = true; s.Leases {
-		s.lease.revoke()
-		s.machine.Renew()
-	}
-	s.machine.Retire()
-}
-
 // health returns the lines of the status that describe the replication.
 func (s *Server) health() string {
-	text := fmt.Sprintf("protocol %d\n", s.machine.Protocol()) + s.storage.describe()
-	if errors.Is(s.refusal(), ErrWaiting) {
+	text := fmt.Sprintf("protocol %d\n", s.machine.WireProtocol()) + s.storage.describe()
+	if s.core.Quorate() && len(s.machine.Missing()) > 0 {
 		text += "waiting " + join(s.machine.Missing(), " ") + "\n"
 	}
 	if s.diverged != "" {

@@ -1,11 +1,5 @@
 package component
 
-import (
-	"slices"
-
-	"github.com/corosync-go/corosync/libcorosync-go/replica"
-)
-
 // Local is a client in the server's own process. Programs whose clients speak another protocol have one for each of these.
 //
 // All functions and methods are called while the state stands still: in [Server.Do], in the methods of the service, or
@@ -62,9 +56,7 @@ func (c *Local) Part() (number uint64) {
 
 // Beside says whether another process has this service on this node.
 func (s *Server) Beside() bool {
-	return s.machine != nil && slices.ContainsFunc(s.machine.Members(), func(m replica.Member) bool {
-		return m.Node == s.self.Node && m != s.self
-	})
+	return s.core != nil && s.core.Beside()
 }
 
 // Client is the name of the client in the state. It changes when the client has been lost.
@@ -72,7 +64,7 @@ func (c *Local) Client() Client { return Client{Node: c.server.self.Node, Number
 
 // Change has all nodes make a change, and returns its number.
 func (c *Local) Change(change []byte) (number uint64, err error) {
-	if err := c.server.rejection(); err != nil {
+	if err := c.server.core.Rejection(); err != nil {
 		return 0, err
 	}
 	return c.Send(change), nil
@@ -119,14 +111,12 @@ type Cluster struct {
 	Quorum bool
 }
 
-// Cluster is called as the methods of a [Local] are.
-func (s *Server) Cluster() Cluster {
-	c := Cluster{Self: s.self.Node, Nodes: s.nodes, Ring: s.ring, Quorum: !s.refuses()}
-	for _, m := range s.machine.Members() {
-		c.Members = append(c.Members, m.Node)
-	}
-	return c
-}
+// Cluster is called as the methods of a [Local] are. Within Change and Gone, it describes the time at which that event was
+// ordered. Except for Self, it is then the same on all members, and in a recovery.
+func (s *Server) Cluster() Cluster { return Cluster(s.core.Cluster()) }
+
+// LiveCluster is [Server.Cluster], but always describes the present. The state must not depend on it.
+func (s *Server) LiveCluster() Cluster { return Cluster(s.core.LiveCluster()) }
 
 // Reserve waits until changes of so many bytes may be under way. Release gives the room back. They may be called at any time.
 func (s *Server) Reserve(bytes int) { s.window.enter(bytes) }

@@ -8,42 +8,24 @@ import (
 	"os"
 	"strings"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
-// ErrWaiting says that the service waits for nodes that may have a later state. Nothing was done. The error names the
-// nodes, and also matches [ErrNoQuorum].
-var ErrWaiting = errors.New("the service is waiting")
+// ErrWaiting says that the service cannot tell that it has the latest state. Nothing was done. The error names the
+// cause, and also matches [ErrNoQuorum].
+var ErrWaiting = member.ErrWaiting
 
-// waitingError has the text that names the nodes.
-type waitingError string
-
-func (e waitingError) Error() string { return ErrWaiting.Error() + " " + string(e) }
-
-func (e waitingError) Is(target error) bool { return target == ErrWaiting || target == ErrNoQuorum }
-
-// refusal returns why requests are refused, if they are.
-func (s *Server) refusal() error {
-	missing := s.machine.Missing()
-	switch {
-	case !s.free && !s.quorate:
-		return ErrNoQuorum
-	case len(missing) == 1:
-		return waitingError(fmt.Sprintf("for node %d, which may have a later state", missing[0]))
-	case len(missing) > 1:
-		return waitingError(fmt.Sprintf("for nodes %s, which may have a later state", join(missing, ", ")))
-	}
-	return nil
-}
+type waitingError = member.WaitingError
 
 func join(nodes []uint32, separator string) string {
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(nodes), "[]"), " ", separator)
 }
 
 // Current reports whether this member has the state of the primary. Otherwise a local read may be stale. It is called as
-// the methods of a [Local] are, and so are Token and Protocol.
-func (s *Server) Current() bool { return s.machine.Serving() }
+// the methods of a [Local] are, and so are Token and Protocol. Within Change and Gone it is true.
+func (s *Server) Current() bool { return s.machine.Serving() || s.machine.Origin() != nil }
 
 // Token is the fencing token of the change that is being applied. It is higher than that of every earlier change. With
 // Leases, that also holds after the state has been lost. It is 0 while a member speaks only protocol 1.
@@ -60,8 +42,8 @@ func (s *Server) ask(question []byte) ([]byte, error) {
 		if s.stopped {
 			return nil, ErrLost
 		}
-		if s.refuses() {
-			return nil, s.refusal()
+		if err := s.core.Refusal(); err != nil {
+			return nil, err
 		}
 		s.progress.Wait()
 	}
@@ -90,7 +72,7 @@ func (s *Server) force(conn *net.UnixConn) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.refusal(); err == nil {
+	if err := s.core.Refusal(); err == nil {
 		return errors.New("the service is not waiting for a node")
 	} else if !errors.Is(err, ErrWaiting) {
 		return err
@@ -100,7 +82,7 @@ func (s *Server) force(conn *net.UnixConn) error {
 		if s.stopped {
 			return ErrLost
 		}
-		if !s.free && !s.quorate {
+		if !s.core.Quorate() {
 			return ErrNoQuorum
 		}
 		s.progress.Wait()

@@ -19,8 +19,10 @@ import (
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/census"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
@@ -82,35 +84,28 @@ type Server struct {
 	process  uint32
 	listener net.Listener
 
-	handshakes sync.WaitGroup // accept, and the clients that it has not admitted yet
+	handshakes sync.WaitGroup  // accept, and the clients that it has not admitted yet
+	settings   member.Settings // the last ones that configure has applied
 
 	mu       sync.Mutex // guards all below, and the service
 	self     replica.Member
-	machine  *replica.Machine
+	core     *member.Core
+	machine  *replica.Machine // of the core
 	sessions map[uint64]*session
 	locals   map[uint64]*Local
-	nodes    []uint32      // of the ring
 	empty    chan struct{} // to be closed with the last session; nil if nobody waits for that
 	changes  uint64        // made for clients of this member
 	ready    chan struct{}
-	// ring is that of the group, 0 while a new one is being formed. voted is the ring that the quorum
-	// service has last spoken of.
-	ring, voted uint64
-	quorate     bool
-	free        bool  // there is always quorum
-	failure     error // why the server is exiting
+	failure  error // why the server is exiting
 
-	denied             uint64 // the last ring that has been without quorum
-	configured         []uint32
 	progress           sync.Cond // of the machine
-	waiting            bool      // when Changed was called last
-	retiring, stopped  bool
+	stopped            bool
 	durable            bool
 	suspected, problem string // see reportHealth
 	diverged           string // file with the last history that was set aside
 	storage            *storage
-	lease              lease
-	gate               fenceGate
+	timer              *time.Timer // for the core
+	stopFencing        func()
 	notices            *notify.Queue
 
 	window window
@@ -153,6 +148,8 @@ func (s *Server) run(ctx context.Context) error {
 	s.window.init()
 	s.out, s.notices, s.progress.L = outbox.New(), notify.NewQueue(s.Name), &s.mu
 	defer s.notices.Close()
+	s.storage, s.timer = &storage{server: s}, time.NewTimer(0)
+	defer s.storage.close()
 
 	config, err := s.connectSettings(ctx)
 	if err != nil {
@@ -173,10 +170,11 @@ func (s *Server) run(ctx context.Context) error {
 		return err
 	}
 	s.self = replica.Member{Node: node, Process: s.process}
-	if err := s.open(ctx, config); err != nil {
+	if err := s.open(ctx, config, votes.Type() == quorum.Free); err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}
 	s.configure(ctx, config)
+	s.input(s.core.Tick)
 	defer s.endSessions()
 
 	// The member lives on while its clients move to another one.
@@ -185,7 +183,7 @@ func (s *Server) run(ctx context.Context) error {
 	defer background.Wait()
 	defer end(nil)
 	if s.storage.Log != nil {
-		background.Go(func() { end(s.runLog(life)) })
+		s.storage.writers.Go(func() { end(s.runLog(life)) })
 	}
 	background.Go(func() { s.monitor(life) })
 	go s.followSettings(life, config)
@@ -226,7 +224,7 @@ func (s *Server) run(ctx context.Context) error {
 			listener.Close()
 			s.move()
 		}
-		s.handOver(life)
+		s.handOver(life, s.durable && census.Unloading(life, config.keys, s.Name))
 		return nil
 	}
 }
@@ -235,14 +233,10 @@ func (s *Server) run(ctx context.Context) error {
 func (s *Server) connect(ctx context.Context) (group *cpg.Client, votes *quorum.Client, err error) {
 	ctx, cancel := context.WithTimeout(ctx, startPatience)
 	defer cancel()
-	safe := s.safe
-	if s.durable { // the members confirm each change, and the daemon would delay messages until they are safe
-		safe = nil
-	}
 	err = call.WhileStarting(ctx, func() error {
 		group, err = cpg.Dial(ctx, cpg.Options{PID: s.process, Flags: cpg.DeliverInitialTotemConf, Callbacks: cpg.Callbacks{
 			Deliver: func(_ []byte, node, pid uint32, msg []byte) { s.deliver(group.Place(), node, pid, msg) },
-			Safe:    safe, Confchg: s.membership, TotemConfchg: s.formed,
+			Safe:    s.safe, Confchg: s.membership, TotemConfchg: s.formed,
 		}})
 		if err != nil {
 			return err
@@ -255,7 +249,6 @@ func (s *Server) connect(ctx context.Context) (group *cpg.Client, votes *quorum.
 	if err != nil {
 		return nil, nil, err
 	}
-	s.free = votes.Type() == quorum.Free
 	return group, votes, nil
 }
 
@@ -287,36 +280,18 @@ func (s *Server) listen() (net.Listener, error) {
 // The group tells of messages, members and rings in one order.
 
 func (s *Server) deliver(place uint64, node, pid uint32, msg []byte) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.storage.group(func() {
-		// Messages of other kinds are not for this version.
-		_ = s.machine.Deliver(replica.Member{Node: node, Process: pid}, place, append([]byte(nil), msg...))
+	s.input(func() {
+		s.storage.group(func() { s.core.Deliver(replica.Member{Node: node, Process: pid}, place, append([]byte(nil), msg...)) })
 	})
-	s.settle()
 }
 
-func (s *Server) safe(place uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.machine.Safe(place)
-	s.settle()
-}
+func (s *Server) safe(place uint64) { s.input(func() { s.core.Safe(place) }) }
 
 func (s *Server) membership(_ []byte, members, left, joined []cpg.Address) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, list := range [][]cpg.Address{left, joined} {
-		for _, a := range list {
-			if a.Reason == cpg.ReasonNodeDown || a.Reason == cpg.ReasonNodeUp {
-				s.ring = 0 // its number comes next
-				s.machine.Freeze()
-			}
-		}
-	}
-	s.machine.View(processes(members), processes(left))
-	s.settle()
-	s.notice()
+	newRing := slices.ContainsFunc(slices.Concat(left, joined), func(a cpg.Address) bool {
+		return a.Reason == cpg.ReasonNodeDown || a.Reason == cpg.ReasonNodeUp
+	})
+	s.input(func() { s.core.View(processes(members), processes(left), newRing) })
 }
 
 func processes(list []cpg.Address) []replica.Member {
@@ -328,72 +303,15 @@ func processes(list []cpg.Address) []replica.Member {
 }
 
 func (s *Server) formed(ring cpg.RingID, nodes []uint32) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.ring, s.nodes = ring.Seq, slices.Clone(nodes)
-	s.tellNodes()
-	s.machine.Formed(ring.Seq)
-	s.judge()
+	s.input(func() { s.core.Formed(ring.Seq, nodes) })
 }
 
-// vote takes the quorum service's word for a ring. It comes before or after that of the group.
 func (s *Server) vote(quorate bool, ring uint64, _ []uint32) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.quorate, s.voted = quorate, ring; !quorate {
-		s.denied = ring
-	}
-	s.judge()
+	s.input(func() { s.core.Quorum(ring, quorate) })
 }
 
-// judge decides whether changes are made.
-func (s *Server) judge() {
-	if s.ring != 0 && s.denied == s.ring && !s.free {
-		s.machine.Deny()
-	}
-	switch quorate := s.ring != 0 && (s.free || s.quorate && s.voted == s.ring); {
-	case !quorate:
-		s.leaveGate()
-		s.machine.Freeze()
-	case s.passGate():
-		s.machine.Alone(len(s.nodes) == 1)
-		s.machine.Thaw()
-	default:
-		s.machine.Postpone()
-	}
-	s.settle()
-	s.notice()
-}
-
-func (s *Server) notice() {
-	s.waiting = s.machine.Phase() == replica.Waiting
-	if s.Changed != nil {
-		s.Changed()
-		s.machine.Proceed()
-	}
-}
-
-// refuses says that there is no quorum or that the service waits for a node. It is false while a ring forms.
-func (s *Server) refuses() bool { return !s.free && !s.quorate || s.machine.Phase() == replica.Waiting }
-
-// blocked returns why the service will make no progress for some time, or nil. Unlike a refusal, a wait for fencing keeps
-// the requests and the lease.
-func (s *Server) blocked() error {
-	if err := s.refusal(); err != nil || s.gate.reason == "" {
-		return err
-	}
-	return errors.New(s.gate.reason)
-}
-
-// settle is called after each input of the machine. Clients may come once there is the state, and
-// word of the quorum: without that the first changes would be refused.
+// settle is called after each input of the core.
 func (s *Server) settle() {
-	if s.waiting != (s.machine.Phase() == replica.Waiting) {
-		s.notice()
-	}
-	if s.Leases {
-		s.lease.settle()
-	}
 	if s.empty != nil {
 		s.releaseAdopted()
 	}
@@ -401,15 +319,11 @@ func (s *Server) settle() {
 		s.storage.SetRecency(s.machine.Recency())
 	}
 	s.progress.Broadcast()
-	s.failure = cmp.Or(s.failure, s.machine.Err())
+	s.failure = cmp.Or(s.failure, s.core.Err())
 	select {
 	case <-s.ready:
 	default:
-		switch {
-		case s.failure != nil, !s.free && s.voted == 0:
-		case s.blocked() != nil && s.Beside(): // neither the state nor the clients can be transferred
-			s.failure = fmt.Errorf("cannot replace the running process: %w", s.blocked())
-		case s.machine.Phase() == replica.Running, s.blocked() != nil && s.ring != 0 && s.machine.Phase() != replica.Outside:
+		if s.failure == nil && s.core.Ready() {
 			close(s.ready)
 		}
 	}
@@ -469,10 +383,8 @@ func (h host) Lost() {
 func (s *Server) endSessions() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stopped, s.retiring = true, true; s.Leases {
-		s.lease.revoke()
-	}
-	s.leaveGate()
+	s.stopped = true
+	s.core.Stop()
 	s.progress.Broadcast()
 	host{s}.Lost()
 }
@@ -490,9 +402,9 @@ func (s *Server) status() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	state := s.machine.Phase().String()
-	if !s.free && !s.quorate {
+	if !s.core.Quorate() {
 		state = "no quorum"
-	} else if s.gate.reason != "" {
+	} else if s.core.FencingReason() != "" {
 		state = "fencing"
 	}
 	nodes := make(map[uint32]bool) // one has two members while its service is replaced

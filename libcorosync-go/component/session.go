@@ -124,7 +124,7 @@ func (c *session) requests(in *bufio.Reader) error {
 				return err
 			}
 			s.mu.Lock()
-			if err := s.rejection(); err != nil {
+			if err := s.core.Rejection(); err != nil {
 				c.finish(number)
 				c.write(frame(kindRefused, number, refusal(err)))
 			} else {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -19,6 +20,7 @@ import (
 const (
 	defaultStateDir = "/var/lib/corosync"
 	keyNodes        = "nodelist.node."
+	keyQuorum       = "quorum."
 	keyTotem        = "runtime.config.totem."
 )
 
@@ -34,7 +36,7 @@ func dialSettings(ctx context.Context) (*settings, error) {
 		return nil, err
 	}
 	c := &settings{keys, make(chan struct{}, 1)}
-	for _, prefix := range []string{keyNodes, keyTotem, ipcmsg.FenceKey} {
+	for _, prefix := range []string{keyNodes, keyTotem, keyQuorum, ipcmsg.FenceKey} {
 		_, err := keys.Track(ctx, prefix, cmap.Added|cmap.Modified|cmap.Deleted|cmap.Prefix, func(cmap.Notification) {
 			select {
 			case c.changed <- struct{}{}:
@@ -122,32 +124,55 @@ func (c *settings) recoveryTime(ctx context.Context) time.Duration {
 	return (time.Duration(cmp.Or(token, defaultToken)) + time.Duration(cmp.Or(consensus, defaultConsensus))) * time.Millisecond
 }
 
-// configure applies the settings that a reload can change.
-func (s *Server) configure(ctx context.Context, c *settings) {
-	nodes, recovery := c.nodes(ctx), c.recoveryTime(ctx)
-	fencing, err := s.needsFencing(ctx, c)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(c.changed) > 0 && s.lease.duration != 0 {
-		return // a reload is under way, and the list may be incomplete
+// arbitrationTime is how long a quorum device or provider may delay a new ring.
+func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
+	const defaultSync, defaultProvider = 30000, 2000
+	var timeout uint32
+	if c.externalProvider(ctx) {
+		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"provider_timeout")
+		timeout = cmp.Or(timeout, defaultProvider)
+	} else if device, _ := c.has(ctx, keyQuorum+"device.model"); device {
+		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.sync_timeout")
+		timeout = cmp.Or(timeout, defaultSync)
 	}
-	s.configured, s.lease.duration = nodes, recovery+leaseMargin
-	s.tellNodes()
-	if err == nil {
-		s.gate.enabled = fencing
-	}
-	if s.gate.awaited != 0 {
-		s.judge()
-	}
+	return time.Duration(timeout) * time.Millisecond
 }
 
-// tellNodes gives the ring and the nodelist to the machine.
-func (s *Server) tellNodes() {
-	if s.free && s.configured == nil { // without quorum, nodes outside the ring do not matter
-		s.machine.Nodes(s.nodes, s.nodes)
-	} else {
-		s.machine.Nodes(s.nodes, s.configured)
+func (c *settings) externalProvider(ctx context.Context) bool {
+	provider, _ := c.text(ctx, keyQuorum+"provider")
+	return provider != "" && provider != "corosync_votequorum"
+}
+
+// minorityQuorum reports whether the configuration lets fewer than half of the nodes have quorum.
+func (c *settings) minorityQuorum(ctx context.Context) bool {
+	lastMan, _ := cmap.Get[uint8](ctx, c.keys, keyQuorum+"last_man_standing")
+	downscale, _ := cmap.Get[uint8](ctx, c.keys, keyQuorum+"allow_downscale")
+	deviceVotes, _ := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.votes")
+	algorithm, _ := c.text(ctx, keyQuorum+"device.net.algorithm")
+	for e, err := range c.keys.All(ctx, keyNodes) {
+		if err == nil && strings.HasSuffix(e.Key, ".quorum_votes") {
+			if votes, err := cmap.Get[uint32](ctx, c.keys, e.Key); err == nil && votes != 1 {
+				return true
+			}
+		}
 	}
+	return lastMan != 0 || downscale != 0 || deviceVotes > 1 || algorithm == "lms" || c.externalProvider(ctx)
+}
+
+// configure applies the settings that a reload can change.
+func (s *Server) configure(ctx context.Context, c *settings) {
+	now := member.Settings{
+		Nodes: c.nodes(ctx), MinorityQuorum: c.minorityQuorum(ctx), Recovery: c.recoveryTime(ctx), Arbitration: c.arbitrationTime(ctx),
+	}
+	var err error
+	if now.Fencing, err = s.needsFencing(ctx, c); err != nil {
+		now.Fencing = s.settings.Fencing
+	}
+	if len(c.changed) > 0 && s.settings.Recovery != 0 {
+		return // a reload is under way, and the list may be incomplete
+	}
+	s.settings = now
+	s.input(func() { s.core.Configure(now) })
 }
 
 // followSettings applies changes of the configuration until ctx ends.

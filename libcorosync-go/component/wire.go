@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 )
 
 // Frames between client and server: length of the rest, kind, number of the request, body.
@@ -60,7 +62,7 @@ func readFrame(r io.Reader) (k kind, number uint64, body []byte, err error) {
 // Errors of a service that has not done what was asked.
 var (
 	// ErrNoQuorum says that this part of the cluster is too small. Nothing was done.
-	ErrNoQuorum = errors.New("this partition has no quorum")
+	ErrNoQuorum = member.ErrNoQuorum
 	// ErrLost says that the connection to the service is over: it has ended, or the other nodes went
 	// on without this one. Changes without an answer may have been made or not.
 	ErrLost = errors.New("the connection to the service is lost")

@@ -171,7 +171,7 @@ func (m *manager) watch() {
 	if m.agent.local == nil {
 		return
 	}
-	if !m.host.server.Cluster().Quorum {
+	if !m.host.server.LiveCluster().Quorum {
 		m.halt("quorum was lost")
 		return
 	}
@@ -231,7 +231,7 @@ func (m *manager) finish() {
 	if m.left == nil {
 		return
 	}
-	if _, joined := m.plan.Lives(m.agent.local.Client()); !joined || !m.host.server.Cluster().Quorum {
+	if _, joined := m.plan.Lives(m.agent.local.Client()); !joined || !m.host.server.LiveCluster().Quorum {
 		close(m.left)
 		m.left = nil
 	}

@@ -98,7 +98,7 @@ func (m *members) watch() {
 	if m.agent.local == nil {
 		return
 	}
-	now := m.host.server.Cluster()
+	now := m.host.server.LiveCluster()
 	if _, ok := m.view.Member(m.node.ID); m.open != nil && (ok || !now.Quorum) {
 		m.open()
 		m.open = nil

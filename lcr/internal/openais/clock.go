@@ -43,7 +43,7 @@ func (c *clock) watch() {
 		})
 		return
 	}
-	if cluster := c.host.server.Cluster(); cluster.Quorum && len(cluster.Members) > 0 && c.agent.node() == slices.Min(cluster.Members) {
+	if cluster := c.host.server.LiveCluster(); cluster.Quorum && len(cluster.Members) > 0 && c.agent.node() == slices.Min(cluster.Members) {
 		c.agent.propose(c.tick(now))
 	}
 }

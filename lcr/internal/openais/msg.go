@@ -519,7 +519,7 @@ func (s *queues) stale(c *client, o *msgOpening) bool {
 // watch ends the waits that were extended for a message in flight, once the quorum for that is gone.
 func (s *queues) watch() {
 	s.clock.watch()
-	if s.host.server.Current() || s.host.server.Cluster().Quorum {
+	if s.host.server.Current() || s.host.server.LiveCluster().Quorum {
 		return
 	}
 	for _, c := range s.host.clients {
@@ -534,7 +534,7 @@ func (s *queues) expire(g *getter, why cserr.Error) {
 	if g.over == 0 {
 		g.over = why
 	}
-	if !g.queue.asking || g.queue.waiting[0] != g || !s.host.server.Cluster().Quorum {
+	if !g.queue.asking || g.queue.waiting[0] != g || !s.host.server.LiveCluster().Quorum {
 		g.end(why)
 	}
 }

@@ -1,11 +1,9 @@
-package component
+package member
 
 import (
 	"maps"
 	"slices"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
@@ -18,19 +16,12 @@ const (
 	renewInterval = time.Second
 )
 
-// bootTime is a monotonic clock that includes suspension.
-func bootTime() time.Duration {
-	var now unix.Timespec
-	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &now) // all supported kernels have it
-	return time.Duration(now.Nano())
-}
-
-// lease has the times of this member's lease and of the others'. It implements replica.Leases, under the server's mutex.
+// lease has the times of this member's lease and of the others'. It implements replica.Leases.
 type lease struct {
-	server   *Server
+	core     *Core
 	duration time.Duration
+	longest  time.Duration // of all durations that any member is known to have used
 	end      time.Duration // 0 without a lease
-	lapse    *time.Timer
 	renewAt  time.Duration
 	limited  bool // what the service was told last
 	// revokedAt is when the lease last ended. The heartbeats that were sent before then do not count.
@@ -38,50 +29,49 @@ type lease struct {
 
 	// ends has a time by which the lease of a member has ended. orphans has the time at which a client may be removed.
 	ends     map[replica.Member]time.Duration
-	orphans  map[Client]time.Duration
+	orphans  map[replica.Client]time.Duration
 	resumeAt time.Duration
 }
 
-func (l *lease) init(s *Server) {
-	l.server, l.ends, l.limited = s, make(map[replica.Member]time.Duration), true
-	l.lapse = time.AfterFunc(time.Hour, func() { s.Do(l.check) })
-	l.lapse.Stop()
+func newLease(c *Core) lease {
+	return lease{core: c, ends: make(map[replica.Member]time.Duration), limited: true}
 }
 
-// Lease returns for how long the clients of this member may rely on what they own. limited is false if there are no
-// leases, because the server has none or a member speaks only protocol 1. It is called as the methods of a [Local] are.
-func (s *Server) Lease() (remaining time.Duration, limited bool) {
-	if !s.Leases || !s.lease.limited {
+// Lease is component.Server.Lease.
+func (c *Core) Lease() (remaining time.Duration, limited bool) {
+	if !c.config.Leases || !c.lease.limited {
 		return 0, false
 	}
-	return max(s.lease.end-bootTime(), 0), true
+	return max(c.lease.end-c.host.Now(), 0), true
 }
 
+func (l *lease) setDuration(d time.Duration) { l.duration, l.longest = d, max(l.longest, d) }
+
 func (l *lease) Heartbeat() replica.Heartbeat {
-	if l.server.retiring {
+	if l.core.retiring {
 		return replica.Heartbeat{}
 	}
-	return replica.Heartbeat{Sent: bootTime(), Duration: l.duration}
+	return replica.Heartbeat{Sent: l.core.host.Now(), Duration: l.duration}
 }
 
 // Heard counts from the delivery, which is later than the time from which the sender counts.
 func (l *lease) Heard(from replica.Member, duration time.Duration) {
-	if duration == 0 { // it has ended its lease
-		l.ends[from] = bootTime()
+	if l.longest = max(l.longest, duration); duration == 0 { // it has ended its lease
+		l.ends[from] = l.core.host.Now()
 	} else {
-		l.ends[from] = max(l.ends[from], bootTime()+duration)
+		l.ends[from] = max(l.ends[from], l.core.host.Now()+duration)
 	}
 }
 
 func (l *lease) Renewed(beat replica.Heartbeat) {
-	if l.check(); l.end == 0 && l.server.gate.awaited != 0 {
-		return // a wait for fencing keeps a lease, but begins none: the state may be stale
+	if l.check(); l.end == 0 && (l.core.gate.awaited != 0 || l.core.machine.Phase() == replica.Asking) {
+		return // a round or a wait for fencing keeps a lease, but begins none: the state may be stale
 	}
 	end := beat.Sent + beat.Duration
-	if remaining := end - bootTime(); remaining > 0 && end > l.end && beat.Sent >= l.revokedAt && !l.server.retiring {
+	if end > l.core.host.Now() && end > l.end && beat.Sent >= l.revokedAt && !l.core.retiring {
 		l.end, l.limited = end, true
-		l.lapse.Reset(remaining)
-		l.server.call(l.server.Renewed)
+		l.core.wakeBy(end)
+		l.core.host.Renewed()
 	}
 }
 
@@ -89,8 +79,8 @@ func (l *lease) Superseded() { l.revoke() }
 
 // check ends a lease that has lapsed.
 func (l *lease) check() {
-	if l.end != 0 && bootTime() >= l.end {
-		l.server.notices.Warningf("this node's lease expired; its clients lose what they hold")
+	if l.end != 0 && l.core.host.Now() >= l.end {
+		l.core.host.Warningf("this node's lease expired; its clients lose what they hold")
 		l.revoke()
 	}
 }
@@ -99,38 +89,36 @@ func (l *lease) revoke() {
 	if l.end == 0 && l.limited {
 		return
 	}
-	l.end, l.limited, l.revokedAt = 0, true, bootTime()
-	l.lapse.Stop()
-	l.server.call(l.server.Revoked)
+	l.end, l.limited, l.revokedAt = 0, true, l.core.host.Now()
+	l.core.host.Revoked()
 }
 
 // settle follows the quorum and the protocol.
 func (l *lease) settle() {
-	switch s := l.server; {
-	case s.refuses():
+	switch core := l.core; {
+	case core.refuses():
 		l.revoke()
-	case l.limited && s.machine.Serving() && s.machine.Protocol() == 1 && !s.retiring:
+	case l.limited && core.machine.Serving() && core.machine.Protocol() == 1 && !core.retiring:
 		l.check()
 		l.end, l.limited = 0, false
-		l.lapse.Stop()
-		s.call(s.Renewed)
+		core.host.Renewed()
 	}
 }
 
 func (l *lease) established(o replica.Outcome) {
 	if clear(l.orphans); !o.Continuous { // heartbeats may have been missed
 		maps.DeleteFunc(l.ends, func(m replica.Member, _ time.Duration) bool {
-			return !slices.Contains(l.server.machine.Members(), m)
+			return !slices.Contains(l.core.machine.Members(), m)
 		})
 	}
-	if l.resumeAt = bootTime() + LeaseGrace; o.Outsiders {
-		l.resumeAt += l.duration
+	if l.resumeAt = l.core.host.Now() + LeaseGrace; o.Outsiders {
+		l.resumeAt += l.longest
 	}
 }
 
 // tick renews this member's lease, and removes the clients whose leases have ended.
-func (l *lease) tick() {
-	m, now := l.server.machine, bootTime()
+func (l *lease) tick(now time.Duration) {
+	m := l.core.machine
 	if l.check(); now >= l.renewAt || l.end == 0 {
 		l.renewAt = now + renewInterval
 		m.Renew()
@@ -141,7 +129,8 @@ func (l *lease) tick() {
 	if !m.Serving() || m.Protocol() == 1 || m.UnknownLeases() {
 		return
 	}
-	orphans, owners := make(map[Client]time.Duration), make(map[replica.Member]bool)
+	orphans, owners := make(map[replica.Client]time.Duration), make(map[replica.Member]bool)
+	var expired []replica.Client
 	for c, by := range m.Clients() {
 		owners[by] = true
 		end, orphan := l.ended(c, by, now)
@@ -151,15 +140,11 @@ func (l *lease) tick() {
 		if earlier, known := l.orphans[c]; known {
 			end = min(end, earlier)
 		}
-		if orphans[c] = end; now < end+LeaseGrace {
-			continue
-		}
-		if by == l.server.self {
-			m.Leave(c.Number)
-		} else {
-			m.Expire(c)
+		if orphans[c] = end; now >= end+LeaseGrace {
+			expired = append(expired, c)
 		}
 	}
+	l.remove(expired)
 	l.orphans = orphans
 	for member, end := range l.ends {
 		if !owners[member] && now > end+l.duration {
@@ -168,25 +153,30 @@ func (l *lease) tick() {
 	}
 }
 
+func (l *lease) remove(clients []replica.Client) {
+	slices.SortFunc(clients, replica.Client.Compare)
+	for _, c := range clients {
+		if by, _ := l.core.machine.Owner(c); by == l.core.config.Self {
+			l.core.machine.Leave(c.Number)
+		} else {
+			l.core.machine.Expire(c)
+		}
+	}
+}
+
 // ended returns when a client without a living member has lost its lease, or will have.
-func (l *lease) ended(c Client, by replica.Member, now time.Duration) (end time.Duration, orphan bool) {
-	s, members := l.server, l.server.machine.Members()
+func (l *lease) ended(c replica.Client, by replica.Member, now time.Duration) (end time.Duration, orphan bool) {
+	members := l.core.machine.Members()
 	switch {
-	case by == s.self: // it was disconnected when this member's history was replaced, unless it is being handed over
-		return now, s.locals[c.Number] == nil && s.sessions[c.Number] == nil && !s.Beside()
+	case by == l.core.config.Self: // it was disconnected when this member's history was replaced, unless it is being handed over
+		return now, !l.core.host.Connected(c.Number) && !l.core.Beside()
 	case slices.Contains(members, by):
 		return 0, false
 	case slices.ContainsFunc(members, func(m replica.Member) bool { return m.Node == by.Node }):
 		return now, true // its process has exited, and been restarted
 	}
 	if _, heard := l.ends[by]; !heard {
-		l.ends[by] = now + l.duration
+		l.ends[by] = now + l.longest
 	}
 	return l.ends[by], true
-}
-
-func (s *Server) call(f func()) {
-	if f != nil {
-		f()
-	}
 }
