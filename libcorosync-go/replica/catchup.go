@@ -84,8 +84,9 @@ func (m *Machine) resumeAt(steps []step, r *report) int {
 		}
 		return -1
 	}
-	blank := r.copy.placed.Events == 0 && r.stamp != m.stamp // a snapshot is usually smaller than all events
-	if r.is(flagForeign) || blank || m.plan.renumber && r.applied != m.applied {
+	// A snapshot is usually smaller than all events. And a replacement must be able to refuse it.
+	replacing := slices.ContainsFunc(m.members, func(o Member) bool { return o.Node == r.member.Node && o != r.member })
+	if r.is(flagForeign) || r.stamp != m.stamp && (r.copy.placed.Events == 0 || replacing) || m.plan.renumber && r.applied != m.applied {
 		return -1
 	}
 	if i := find(r.copy.placed); i > 0 && steps[i-1].token == r.copy.token {
@@ -161,16 +162,24 @@ func (m *Machine) extend(h *image, keep int, events []entry) error {
 	for m.placed = keep; m.placed < m.old; {
 		m.logPlaced()
 	}
-	m.identity, m.cuts, m.lastToken = h.placement.identity, h.placement.cuts, h.placement.lastToken
-	m.lineage, m.loggedSession = h.lineage, h.session
-	if m.tip != 0 && !h.contains(m.tip, m.tipAt) { // the stamps have proved more than the lineage says
-		m.tip = h.session
-	}
-	m.logPlacement(true)
+	m.adoptLineage(h)
 	if lost {
 		m.served = false
 		m.host.Lost()
 	}
 	m.caughtUp()
 	return m.failure
+}
+
+// adoptLineage describes this copy as the primary's, once it has the same events.
+func (m *Machine) adoptLineage(h *image) {
+	m.identity, m.cuts, m.lastToken = h.placement.identity, h.placement.cuts, h.placement.lastToken
+	m.logPlacement(false)
+	m.descendFrom(h.lineage) // for release 1bd4f04, which reads no notes
+	m.lineage, m.loggedSession = h.lineage, h.session
+	if m.tip != 0 && !h.contains(m.tip, m.tipAt) { // the stamps have proved more than the lineage says
+		m.tip = h.session
+	}
+	m.logPlacement(true)
+	m.logEstablished()
 }

@@ -139,6 +139,10 @@ func overlapping(a *audit, seed int64) {
 		a.TwoNode, nodes = true, 2
 	case 2, 3:
 		a.Leader = true
+	case 6, 7:
+		a.Protocol2 = func(*replicatest.Node) bool { return true }
+	case 8, 9:
+		a.Protocol2 = func(*replicatest.Node) bool { return a.R.Intn(6) == 0 }
 	case 5:
 		a.Volatile = func(n *replicatest.Node) bool { return n.ID%2 == 0 }
 	}
@@ -203,6 +207,7 @@ func TestMixedProtocols(t *testing.T) {
 		w := newWorld(t, seed)
 		w.Leader, w.Durable, w.large = false, seed%3 == 0, int(seed%5/4)*replica.PartSize
 		w.Protocol1 = func(*replicatest.Node) bool { return w.R.Intn(3) == 0 }
+		w.Protocol2 = func(*replicatest.Node) bool { return w.R.Intn(4) == 0 }
 		w.Start(2 + w.R.Intn(4))
 		w.Run(600, 4, w.act, w.look)
 	})
@@ -212,7 +217,7 @@ func TestMixedProtocols(t *testing.T) {
 func TestEphemeral(t *testing.T) {
 	replicatest.Seeds(t, 200, func(t *testing.T, seed int64) {
 		a := newAudit(t, seed)
-		a.Ephemeral = true
+		a.Ephemeral, a.Protocol2 = true, func(*replicatest.Node) bool { return seed%4 == 0 && a.R.Intn(3) == 0 }
 		var highest uint64
 		a.Answer = func(n *replicatest.Node, c replica.Client, number uint64, response []byte) {
 			if _, open := a.clients[n].open[number]; open && c.Number == a.clients[n].number {

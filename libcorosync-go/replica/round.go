@@ -190,22 +190,27 @@ func (m *Machine) writeRecord(r Record) bool {
 // inherit adds the sessions to the lineage in which no acknowledged change can be missing from this history: those that
 // have led to an equal one, and those that a member vouches for.
 func (m *Machine) inherit() {
+	var ids []uint64
+	for _, member := range m.members {
+		r := m.reports[member]
+		if ids = append(ids, r.vouched...); r.stamp == m.stamp {
+			ids = append(ids, r.recent...)
+		}
+	}
+	m.descendFrom(ids)
+}
+
+// descendFrom adds the sessions that the lineage lacks, also in the log.
+func (m *Machine) descendFrom(ids []uint64) {
 	known := make(map[uint64]bool, len(m.lineage))
 	for _, id := range m.lineage {
 		known[id] = true
 	}
-	for _, member := range m.members {
-		r := m.reports[member]
-		ids := slices.Clone(r.vouched)
-		if r.stamp == m.stamp {
-			ids = append(ids, r.recent...)
-		}
-		for _, id := range ids {
-			if !known[id] {
-				known[id] = true
-				m.descend(id)
-				m.logMark(m.marked, id)
-			}
+	for _, id := range ids {
+		if !known[id] {
+			known[id] = true
+			m.descend(id)
+			m.logMark(m.marked, id)
 		}
 	}
 }

@@ -149,7 +149,7 @@ func (c *Cluster) start(n *Node) {
 	n.queue, n.seen = nil, nil
 	n.State = c.New(n)
 	n.Machine = c.newMachine(n)
-	c.Say("%v starts", n.self)
+	c.Say("%v starts (protocol 2 at most: %v)", n.self, n.disk.blocking)
 	n.Machine.Nodes(n.nodes, ids(c.Nodes))
 	n.Machine.Formed(n.ring)
 }
