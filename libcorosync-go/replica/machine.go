@@ -147,7 +147,7 @@ func New(self Member, state State, host Host) *Machine {
 
 // Phase tells what the member does.
 func (m *Machine) Phase() Phase {
-	if m.phase == Running && m.behind && m.old > 0 {
+	if m.phase == Running && m.behind && m.old > 0 && m.applying == nil {
 		return Moving
 	}
 	return m.phase

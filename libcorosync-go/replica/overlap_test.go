@@ -143,6 +143,10 @@ func overlapping(a *audit, seed int64) {
 		a.Protocol2 = func(*replicatest.Node) bool { return true }
 	case 8, 9:
 		a.Protocol2 = func(*replicatest.Node) bool { return a.R.Intn(6) == 0 }
+		if a.Durable {
+			// Release 1bd4f04 applies the uncommitted end of a log, which is then set aside. That excuses no acknowledged change.
+			a.Diverged = nil
+		}
 	case 5:
 		a.Volatile = func(n *replicatest.Node) bool { return n.ID%2 == 0 }
 	}
