@@ -63,6 +63,7 @@ type Cluster struct {
 	lives        []*history.Life
 	mappers      []*mapper
 	incarnations uint64
+	services     *services // nil unless the plan has a service
 
 	// final says that the faults have ended; whole, that all nodes are one ring.
 	final, whole bool
@@ -104,6 +105,8 @@ type Result struct {
 	Violations []Violation
 	// Excused counts the promises that C's rules have broken on nodes that follow them.
 	Excused map[string]int
+	// Reached counts the rare paths of a service.
+	Reached map[string]int
 }
 
 // maxViolations bounds what one run reports.
@@ -190,6 +193,9 @@ func RunPlan(plan Plan, opt Options) *Result {
 	if plan.Lasting {
 		r, _ := runScenario(faults.Draw(plan.Seed), opt)
 		return r
+	}
+	if plan.Service.State != "" {
+		return newServices(plan, opt).run()
 	}
 	c := New(plan.Seed, plan, opt)
 	c.Start()
@@ -531,6 +537,10 @@ func (c *Cluster) Judge() *Result {
 		c.blame(v.Nodes, string(v.Property), "rings: %v", v)
 	}
 	c.judgeLives()
+	return c.result()
+}
+
+func (c *Cluster) result() *Result {
 	return &Result{
 		Seed: c.Seed, Plan: c.Plan, Hash: c.hash, Simulated: c.world.Now().Sub(c.begin), Faults: c.faults, Sent: c.sent,
 		Delivered: c.delivered, Rings: c.configurations, Healing: c.healing, Bound: c.bound(), Violations: c.violations, Excused: c.excused,

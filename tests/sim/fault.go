@@ -80,6 +80,7 @@ func init() {
 		{"change key", 0, (*draw).key, (*Cluster).changeKey},
 		{"remove node", 0, (*draw).removal, (*Cluster).removeNode},
 	}
+	kinds = append(kinds, serviceKinds()...)
 }
 
 func kindOf(name string) *kind {

@@ -29,7 +29,10 @@ func (p *Plan) drawQuorum(r *rand.Rand) {
 
 // quorumConf writes them into the section of a configuration file.
 func (p *Plan) quorumConf(w io.Writer) {
-	if p.TwoNode || p.Without > 0 && p.Nodes == 3 { // as pcs does it
+	if p.Service.Arbiter > 0 {
+		fmt.Fprintf(w, "  device {\n    model: net\n    votes: 1\n    sync_timeout: %d\n  }\n", arbiterTimeout.Milliseconds())
+	}
+	if p.TwoNode && p.listed() == 2 || p.Without > 0 && p.Nodes == 3 { // as pcs does it
 		fmt.Fprint(w, "  two_node: 1\n")
 	}
 	if p.LastManStandingMs > 0 {

@@ -22,9 +22,10 @@ var (
 	replacedMode     = seedMode{"REPLACE", NewReplacedPlan}
 	safeMode         = seedMode{"SAFE", NewSafePlan}
 	lastingMode      = seedMode{"LASTING", NewLastingPlan}
+	serviceMode      = seedMode{"SERVICES", NewServicePlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

@@ -95,6 +95,12 @@ type Plan struct {
 	Heartbeat               int
 	SilenceMs               int
 	NoQuarantine            bool
+
+	// Service, if it has a state, replaces the clients by a replicated service.
+	Service ServicePlan
+	// Unlisted are spare hosts outside the nodelist. Unloaded nodes do not run the service, and OldRelease nodes run it with
+	// protocol 2 and blocking writes.
+	Unlisted, Unloaded, OldRelease []int
 }
 
 // transports are what plans choose from.
@@ -311,6 +317,9 @@ func (p *Plan) conf(id totem.NodeID) string {
 	if p.CancelHold {
 		b.WriteString("  cancel_token_hold_on_retransmit: yes\n")
 	}
+	if p.Service.State != "" {
+		b.WriteString("  seqno_unchanged_const: 4\n") // idle rotations would take most of the CPU time
+	}
 	own := ""
 	if int(id) <= len(p.Own) {
 		own = p.Own[id-1]
@@ -340,7 +349,7 @@ func (p *Plan) conf(id totem.NodeID) string {
 	p.quorumConf(&b)
 	b.WriteString("}\nnodelist {\n")
 	for i := range p.Nodes {
-		if i+1 == p.Without {
+		if !p.lists(i + 1) {
 			continue
 		}
 		fmt.Fprintf(&b, "  node {\n    name: node%d\n    nodeid: %d\n", i+1, i+1)
@@ -352,6 +361,12 @@ func (p *Plan) conf(id totem.NodeID) string {
 	b.WriteString("}\n")
 	return b.String()
 }
+
+// lists reports whether the nodelist has a node.
+func (p *Plan) lists(id int) bool { return id != p.Without && !slices.Contains(p.Unlisted, id) }
+
+// listed returns the length of the nodelist, including Without.
+func (p *Plan) listed() int { return p.Nodes - len(p.Unlisted) }
 
 // normalize fills in what a plan that was written by hand leaves out.
 func (p *Plan) normalize() {

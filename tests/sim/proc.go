@@ -124,7 +124,7 @@ func (h *host) write(text string) {
 // boot starts a daemon, unless the configuration has no such node.
 func (h *host) boot() {
 	c := h.c
-	if c.files.Without == int(h.id) {
+	if !c.files.lists(int(h.id)) {
 		return
 	}
 	h.life++
@@ -172,6 +172,9 @@ func (p *proc) drive() {
 	if h.rate != 1 {
 		p.turns = &skewed{p.loop, h.rate}
 	}
+	if p.c.Plan.Service.Arbiter > 0 {
+		p.turns = pacedTurns{p.turns, p.c.services.nodes[h.id-1]}
+	}
 	p.loop.SetLate(func() time.Duration {
 		if h.late == 0 {
 			return 0
@@ -188,7 +191,7 @@ func (p *proc) env() node.Env {
 		Rand: rand.New(rand.NewSource(c.rnd.Int64())), Store: p.ringStore(),
 		Barrier: barrier{h}, Sampler: idle{}, Platform: wdNone{},
 		Offload:   func(work, then func()) { work(); p.loop.Next(then) },
-		Endpoints: p, Wall: c.wall, Check: invariants, StartSeq: c.Plan.StartSeq,
+		Endpoints: p, Wall: c.wall, Check: invariants && c.services == nil, StartSeq: c.Plan.StartSeq,
 		OnReady: func() { p.greets = true; p.loop.Next(p.ready) },
 		CRules:  h.cRules, Buggify: c.buggify(),
 		Exit: p.exit,

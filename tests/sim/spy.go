@@ -246,6 +246,9 @@ func (s *spy) Confchg(c *totem.Configuration) {
 		step.Kind = history.LifeRegular
 		s.ring, s.nodes = c.Ring, slices.Clone(c.Members)
 		s.p.c.configurations++
+		if services := s.p.c.services; services != nil {
+			services.nodes[s.p.h.id-1].installed(c.Ring.Seq, c.Members)
+		}
 		s.whole, s.begun = nil, false // what left was delivered before, or never
 	}
 	s.record(step)

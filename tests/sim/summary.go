@@ -14,6 +14,7 @@ type Summary struct {
 	Simulated              time.Duration
 	Sent, Delivered, Rings int
 	Faults                 map[string]int
+	Reached                map[string]int // seeds, by path
 	Violations             map[string]int
 	// Excused is what C's rules have broken in the CRules runs with nodes that follow them.
 	Excused map[string]int
@@ -28,6 +29,10 @@ type Summary struct {
 func (s *Summary) Add(r *Result) {
 	if s.Faults == nil {
 		s.Faults, s.Violations, s.Excused = map[string]int{}, map[string]int{}, map[string]int{}
+		s.Reached = map[string]int{}
+	}
+	for path := range r.Reached {
+		s.Reached[path]++
 	}
 	s.Seeds++
 	s.Simulated += r.Simulated
@@ -123,6 +128,12 @@ func (s *Summary) Table(real time.Duration) string {
 	line("faults", "%d", total)
 	for _, k := range sortedKeys(s.Faults) {
 		line("  "+k, "%d", s.Faults[k])
+	}
+	if len(s.Reached) > 0 {
+		line("paths reached", "%d, in so many seeds:", len(s.Reached))
+	}
+	for _, k := range sortedKeys(s.Reached) {
+		line("  "+k, "%d", s.Reached[k])
 	}
 	line("runs with C's rules", "%d", s.CRules)
 	for _, k := range sortedKeys(s.Excused) {

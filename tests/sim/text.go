@@ -101,7 +101,7 @@ func printValue(v reflect.Value) string {
 			sides = append(sides, strings.ReplaceAll(strings.Trim(fmt.Sprint(g), "[]"), " ", ","))
 		}
 		return strings.Join(sides, "|")
-	case simnet.Conditions:
+	case simnet.Conditions, ServicePlan:
 		var list []string
 		c := reflect.ValueOf(x)
 		for i := range c.NumField() {
@@ -229,7 +229,7 @@ func setValue(v reflect.Value, args []string) (err error) {
 			}
 			*x = append(*x, g)
 		}
-	case *simnet.Conditions:
+	case *simnet.Conditions, *ServicePlan:
 		for ; len(args) > 1; args = args[2:] {
 			if err := setField(reflect.ValueOf(x).Elem(), args[0], args[1:2]); err != nil {
 				return err

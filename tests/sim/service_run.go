@@ -1,0 +1,173 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+)
+
+const (
+	// superviseInterval is how often the supervisors and the checks of liveness run.
+	superviseInterval = 25 * time.Millisecond
+	// recoveryBound is how long a service may take to serve on all nodes once there is no fault.
+	recoveryBound = time.Minute
+	// lastingWait is after how long a wait of a complete group counts as final.
+	lastingWait = 5 * time.Second
+)
+
+// services is a run of a replicated service on a cluster.
+type services struct {
+	*Cluster
+	plan  ServicePlan
+	name  string // of the cluster
+	nodes []*serviceNode
+
+	ledger ledger
+	locks  lockChecker
+	// foreign is set in a run that only produces the directories of another cluster. donor is such a run.
+	foreign bool
+	donor   *services
+
+	switchFails bool
+	quiet       bool // the clients have stopped
+	reached     map[string]int
+}
+
+func newServices(plan Plan, opt Options) *services {
+	c := New(plan.Seed, plan, opt)
+	s := &services{Cluster: c, plan: plan.Service, name: "sim", reached: map[string]int{}}
+	c.services, s.ledger.s, s.locks.s = s, s, s
+	for _, h := range c.hosts {
+		s.nodes = append(s.nodes, newServiceNode(s, h))
+	}
+	if plan.TwoNode && !s.plan.Fencing {
+		s.ledger.mayDiverge("two_node without fencing")
+	}
+	return s
+}
+
+func (s *services) run() (r *Result) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			s.violate("panic", "%v\n%s", cause, debug.Stack())
+		}
+		r = s.result()
+		r.Reached, r.Bound = s.reached, recoveryBound
+	}()
+	s.Start()
+	s.every(superviseInterval, s.supervise)
+	if !s.plan.Unformed && !s.awaitService() {
+		return
+	}
+	s.Trouble()
+	s.Cluster.run(s.Plan.Trouble)
+	if s.heal(); len(s.violations) == 0 && s.awaitService() {
+		s.healing = s.since(s.healed)
+		s.checkEnd()
+	}
+	return
+}
+
+// every calls step at intervals while it returns true.
+func (s *services) every(interval time.Duration, step func() bool) {
+	var again func()
+	again = func() {
+		if step() {
+			s.world.Do(interval, again)
+		}
+	}
+	s.world.Do(interval, again)
+}
+
+func (s *services) since(at clock.Instant) time.Duration { return s.world.Now().Sub(at) }
+
+// reach counts a rare path.
+func (s *services) reach(h *host, path string) {
+	s.reached[path]++
+	s.log(h, "reached", "%s", path)
+}
+
+func (s *services) supervise() bool {
+	for _, n := range s.nodes {
+		n.supervise()
+	}
+	return true
+}
+
+func (s *services) heal() {
+	s.Heal()
+	s.switchFails = false
+	for _, n := range s.nodes {
+		n.heal()
+	}
+}
+
+// loaded returns the listed nodes that should run the service.
+func (s *services) loaded() []*serviceNode {
+	return slices.DeleteFunc(slices.Clone(s.nodes), func(n *serviceNode) bool { return !n.inNodelist() || n.data.unloaded })
+}
+
+// all reports whether each loaded node has one process, in a complete group, for which the condition holds.
+func (s *services) all(condition func(*process) bool) bool {
+	nodes := s.loaded()
+	return !slices.ContainsFunc(nodes, func(n *serviceNode) bool {
+		p := n.data.current()
+		return len(n.data.processes) != 1 || n.stopping || p.retiring || len(p.machine.Members()) != len(nodes) ||
+			len(n.ringNodes) != s.files.listed() || !condition(p)
+	})
+}
+
+// awaitService waits until each node has acknowledged a new change. It overrides a wait that is justified.
+func (s *services) awaitService() bool {
+	begin := s.world.Now()
+	for active := begin; s.since(begin) < recoveryBound && len(s.violations) == 0; s.Cluster.run(superviseInterval) {
+		switch {
+		case s.informed() && s.all(func(p *process) bool { return p.machine.Serving() && p.confirmed > begin }):
+			return true
+		case !s.all(func(p *process) bool { return errors.Is(p.core.Refusal(), servicecore.ErrWaiting) }):
+			active = s.world.Now()
+		case s.since(active) > lastingWait:
+			s.ledger.checkWait()
+			s.loaded()[0].force(nil)
+			active = s.world.Now()
+		}
+	}
+	if len(s.violations) == 0 {
+		s.violate("recovery", "not all nodes serve after %v without a fault: %s", recoveryBound, s.describe())
+	}
+	return false
+}
+
+// checkEnd stops the clients, and compares the replicas.
+func (s *services) checkEnd() {
+	s.quiet = true
+	var final sequence
+	equal := func(p *process) bool {
+		if p.node == s.loaded()[0] {
+			final = p.state.events
+		}
+		backlog, _ := p.machine.Backlog()
+		return p.machine.Serving() && backlog == 0 && p.idle() && p.state.events.digest() == final.digest()
+	}
+	if !s.runUntil(recoveryBound, func() bool { return s.all(equal) }) {
+		s.violate("exact", "the replicas do not become equal and idle: %s", s.describe())
+		return
+	}
+	s.ledger.checkEnd(final)
+}
+
+func (s *services) describe() string {
+	var b strings.Builder
+	for _, n := range s.nodes {
+		for _, p := range n.data.processes {
+			fmt.Fprintf(&b, "[%v %s, %v]", n, p.status(), p.state.events)
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,146 @@
+package sim
+
+import (
+	"time"
+)
+
+const (
+	// maxPause is how long a minority's disk or process may pause the other nodes.
+	maxPause = 2 * time.Second
+	// untilHealed is the duration of a fault that lasts.
+	untilHealed = time.Hour
+)
+
+// scenario writes a story that includes what the healthy nodes must achieve during its faults.
+func (d *draw) scenario() {
+	p := d.p
+	p.Nodes, p.ClientStep = max(p.Nodes, 3), 200*time.Millisecond
+	switch p.Service.State {
+	case stateDurable:
+		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.catchUp)()
+	case stateMemory:
+		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking)()
+	default:
+		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks)()
+	}
+}
+
+// add appends a fault of each of the nodes at the present end of the story.
+func (d *draw) add(f Fault, nodes ...int) {
+	for _, f.Node = range nodes {
+		f.At = d.p.Trouble
+		d.p.Story = append(d.p.Story, f)
+	}
+}
+
+// wait advances the end of the story.
+func (d *draw) wait(lo, hi time.Duration) { d.p.Trouble += between(d.Rand, lo, hi) }
+
+// expectService requires progress and, with leases, that the nodes keep them.
+func (d *draw) expectService(nodes []int, pause, duration time.Duration) {
+	d.add(Fault{Kind: "expect progress", Time: pause, For: duration}, nodes...)
+	if d.p.Service.State == stateLeases {
+		d.add(Fault{Kind: "expect lease", For: duration}, nodes...)
+	}
+}
+
+// split returns a minority and the other nodes.
+func (d *draw) split() (minority, majority []int) {
+	nodes, n := d.someNodes(d.p.Nodes), 1+d.IntN((d.p.Nodes-1)/2)
+	return nodes[:n], nodes[n:]
+}
+
+// sickMinority has faults of disks and processes, with restarts that begin new rounds.
+func (d *draw) sickMinority() {
+	sick, healthy := d.split()
+	d.wait(500*time.Millisecond, time.Second)
+	duration := pick(d.Rand, 7*time.Second, 7*time.Second, 7*time.Second, watchdogTimeout+5*time.Second)
+	end := d.p.Trouble + duration
+	d.expectService(healthy, maxPause, duration)
+	for _, node := range sick {
+		name := pick(d.Rand, "hung disk", "hung disk", "slow flush", "write errors", "pause service", "unkillable service")
+		d.add(Fault{Kind: name, Time: between(d.Rand, 100*time.Millisecond, 5*time.Second), For: untilHealed}, node)
+	}
+	d.wait(time.Millisecond, 3*time.Second)
+	name := pick(d.Rand, "kill service", "replace service", "wipe disk", "damage record", "foreign copy", "set clock back")
+	d.add(Fault{Kind: name, From: true, For: d.exp(500 * time.Millisecond)}, sick[0])
+	d.p.Trouble = end
+}
+
+// failedNode has one failure that changes the ring.
+func (d *draw) failedNode() {
+	p := d.p
+	name := pick(d.Rand, "power cut", "stop node", "partition", "freeze node")
+	if d.oneIn(3) {
+		name, p.Nodes = "power cut", pick(d.Rand, 2, 2, 4)
+		p.Service.Arbiter = between(d.Rand, time.Second, arbiterTimeout-time.Second)
+	}
+	p.Service.Fencing = d.oneIn(4)
+	pause := p.ringRecovery() + p.Service.Arbiter + maxPause
+	if p.Service.Fencing {
+		pause += fenceDelay + switchTime
+	}
+	nodes := d.someNodes(p.Nodes)
+	d.wait(time.Second, 2*time.Second)
+	d.expectService(nodes[1:], pause, pause+3*time.Second)
+	d.add(Fault{Kind: name, Groups: [][]int{nodes[:1], nodes[1:]}, For: untilHealed}, nodes[0])
+	p.Trouble += pause + 3*time.Second
+}
+
+// sickDisks has faults of any number of disks during a membership change. Leases must not depend on a disk.
+func (d *draw) sickDisks() {
+	const duration = 8 * time.Second
+	nodes := d.someNodes(d.p.Nodes)
+	d.wait(500*time.Millisecond, time.Second)
+	for _, node := range d.someNodes(1 + d.IntN(d.p.Nodes)) {
+		d.add(Fault{Kind: pick(d.Rand, "hung disk", "slow flush", "write errors"), Time: 6 * time.Second, For: untilHealed}, node)
+	}
+	d.add(Fault{Kind: pick(d.Rand, "power cut", "stop node", "kill service"), For: d.exp(duration)}, nodes[0])
+	d.add(Fault{Kind: "expect lease", For: duration}, nodes[1:]...)
+	d.p.Trouble += duration
+}
+
+// majorityRestart stops all nodes in any order, and starts any majority.
+func (d *draw) majorityRestart() {
+	for _, node := range d.someNodes(d.p.Nodes) {
+		d.wait(time.Millisecond, 2*time.Second)
+		d.add(Fault{Kind: "stop node", For: untilHealed}, node)
+	}
+	d.p.Trouble += 30 * time.Second
+	_, majority := d.split()
+	for _, node := range majority {
+		d.wait(time.Millisecond, time.Second)
+		d.add(Fault{Kind: "start node"}, node)
+	}
+	d.expectRecovery(majority)
+}
+
+// expectRecovery ends a story. The nodes must serve once their ring has formed.
+func (d *draw) expectRecovery(nodes []int) {
+	pause := 2*d.p.ringRecovery() + maxPause
+	d.expectService(nodes, pause, pause+time.Second)
+	d.p.Trouble += pause + time.Second
+}
+
+// shrinking reduces three nodes to a two_node cluster, of which one then fails.
+func (d *draw) shrinking() {
+	d.p.Nodes, d.p.TwoNode = 3, true
+	nodes := d.someNodes(3)
+	for i, name := range []string{"stop node", "shrink cluster", "power cut"} {
+		d.wait(2*time.Second, 3*time.Second)
+		d.add(Fault{Kind: name, For: untilHealed}, nodes[i/2])
+	}
+	d.expectRecovery(nodes[2:])
+}
+
+// catchUp lets one node miss a small part of a large state.
+func (d *draw) catchUp() {
+	p := d.p
+	p.Nodes, p.Service.Padding = min(p.Nodes, 5), len(noise)
+	nodes, absence := d.someNodes(p.Nodes), between(d.Rand, time.Second, 4*time.Second)
+	d.wait(500*time.Millisecond, time.Second)
+	name := pick(d.Rand, "power cut", "stop node", "kill service", "partition")
+	d.add(Fault{Kind: name, Groups: [][]int{nodes[:1], nodes[1:]}, For: absence}, nodes[0])
+	p.Trouble += absence
+	d.add(Fault{Kind: "expect catch up", For: untilHealed}, nodes[0])
+}
