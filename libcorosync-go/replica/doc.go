@@ -12,24 +12,27 @@
 // # When the membership changes
 //
 //  1. The lowest member begins a round. No change is applied meanwhile.
-//  2. Each member reports its stamp and its node's voting [Record].
+//  2. Each member reports its stamp, its position and its node's voting [Record].
 //  3. The last report ends the round, at the same place of the order for all. All apply the same rule, and either
 //     wait for a node or plan the same [Session].
-//  4. In a ring with quorum, each member records the attempt and accepts it. The last acceptance establishes it.
-//  5. The members with the winning stamp apply changes again. The lowest of them streams the state to the others,
-//     which buffer the changes until they have it.
+//  4. In a ring with quorum, each member records the attempt and accepts it. A majority of the voters establishes it.
+//  5. The members with the winning history apply changes again. One of them sends the others what they have missed, or the
+//     whole state. Those buffer the changes until they have it.
 //
-// If the membership changes again, all of this begins anew. So there are no timeouts.
+// If the membership changes again, all of this begins anew. Safety depends on no timeout; see [Machine.Timeout].
 //
 // # When a change is applied
 //
 // A node can be cut off with messages that nobody else has. So a change waits until all nodes have its message
-// ([Machine.Safe]). If a member has a [Log], it waits until every holder has confirmed it, after writing it to disk.
+// ([Machine.Safe]). With a [Log], it also waits until a majority of the voters has confirmed it, after writing it to disk.
 //
 // While a node is the only one in its ring, and has one member, nobody else has a say in the order. So it makes changes without a
 // message ([Machine.Alone]).
 //
-// # Protocol 1
+// # Earlier protocols
+//
+// The above is protocol 3. Release 1bd4f04 and a member without a [Store] speak protocol 2, and a round with such a member
+// follows it. It waits for all members and their disks, trusts what they have stored, and always sends the whole state.
 //
 // Release 06049e7 and [New] speak protocol 1, and a round with such a member follows it. It has no record and no step 4:
 // the history that was the last to go on with quorum wins. All members stop applying changes during a transfer.

@@ -33,6 +33,8 @@ type recorder struct {
 	members  []Member
 	machines []*Machine
 	queue    []func()
+	third    bool // the members have a Store
+	rounds   uint64
 }
 
 type recorded struct {
@@ -48,7 +50,7 @@ func (r *recorded) Answer(Client, uint64, []byte)   {}
 func (r *recorded) Lost()                           {}
 func (r *recorded) Established(Outcome)             {}
 func (r *recorded) Now() time.Time                  { return time.Time{} }
-func (r *recorded) Random() uint64                  { return uint64(9000 + len(r.members)) }
+func (r *recorded) Random() uint64                  { r.rounds++; return 9000 + r.rounds }
 func (r *recorded) ReadRecord() (Record, error)     { return r.record, nil }
 func (r *recorded) WriteRecord(record Record) error { r.record = record; return nil }
 func (r *recorded) Append(record []byte)            { r.store("record", record) }
@@ -67,7 +69,7 @@ func (r *recorded) Send(msg []byte) {
 	fmt.Fprintf(&r.lines, "%d message %x\n", r.self.Node, msg)
 	r.queue = append(r.queue, func() {
 		for _, m := range r.machines {
-			if err := errors.Join(m.Deliver(r.self, 0, msg), m.Err()); err != nil {
+			if err := errors.Join(deliver(m, r.self, msg), m.Err()); err != nil {
 				r.t.Fatal(err)
 			}
 		}
@@ -82,10 +84,15 @@ func (g *recorder) run() {
 
 func (g *recorder) join(self Member) *Machine {
 	r := &recorded{recorder: g, self: self}
-	r.machine = NewWith(self, &appended{}, r, Options{Env: r, Log: r})
+	options, nodes := Options{Env: r, Log: r}, []uint32{7, 8}
+	if g.third {
+		options.Store, nodes = r, []uint32{7, 8, 9}
+	}
+	r.machine = NewWith(self, &appended{}, r, options)
 	g.members, g.machines = append(g.members, self), append(g.machines, r.machine)
-	r.machine.Nodes([]uint32{7, 8}, []uint32{7, 8, 9})
+	r.machine.Nodes(nodes, []uint32{7, 8, 9})
 	r.machine.Formed(44)
+	r.machine.Vacant([]uint32{8, 9})
 	for _, m := range g.machines {
 		m.View(g.members, nil)
 		m.Thaw()
@@ -96,7 +103,6 @@ func (g *recorder) join(self Member) *Machine {
 
 // The transcript pins protocol 2 and the log, which later releases must read. Never edit it.
 func TestProtocol2Format(t *testing.T) {
-	const path = "testdata/protocol2.txt"
 	g := &recorder{t: t}
 	first := g.join(Member{Node: 7, Process: 300})
 	first.Propose(701, 5, []byte("a"))
@@ -106,6 +112,12 @@ func TestProtocol2Format(t *testing.T) {
 	first.Leave(701)
 	first.Retire()
 	g.run()
+	g.requireTranscript("testdata/protocol2.txt")
+}
+
+// requireTranscript compares the run with a file, and recovers its logs without a Store.
+func (g *recorder) requireTranscript(path string) string {
+	t := g.t
 	golden, err := os.ReadFile(path)
 	if *record && err != nil {
 		golden = []byte(g.lines.String())
@@ -117,20 +129,25 @@ func TestProtocol2Format(t *testing.T) {
 	for _, node := range []string{"7", "8"} {
 		state := &appended{}
 		m := NewWith(Member{}, state, nil, Options{})
-		for line := range strings.Lines(string(golden)) {
-			f := strings.Fields(line)
-			b, err := hex.DecodeString(f[2])
-			if f[0] == node && f[1] == "image" {
-				err = errors.Join(err, m.Restore(bytes.NewReader(b)))
-			} else if f[0] == node && f[1] == "record" {
-				err = errors.Join(err, m.Replay(b))
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		if string(state.text) != "ab." || m.Stamp() != first.Stamp() {
+		if g.replay(m, string(golden), node); string(state.text) != "ab." || m.Stamp() != g.machines[0].Stamp() {
 			t.Errorf("node %s recovers %q with %v", node, state.text, m.Stamp())
+		}
+	}
+	return string(golden)
+}
+
+// replay gives a machine the log of a node in a transcript.
+func (g *recorder) replay(m *Machine, transcript, node string) {
+	for line := range strings.Lines(transcript) {
+		f := strings.Fields(line)
+		b, err := hex.DecodeString(f[2])
+		if f[0] == node && f[1] == "image" {
+			err = errors.Join(err, m.Restore(bytes.NewReader(b)))
+		} else if f[0] == node && f[1] == "record" {
+			err = errors.Join(err, m.Replay(b))
+		}
+		if err != nil {
+			g.t.Fatal(err)
 		}
 	}
 }

@@ -13,13 +13,14 @@ import (
 	"testing"
 )
 
-// transcript returns the messages, records or images of the pinned run.
+// transcript returns the messages, records or images of the pinned runs.
 func transcript(f *testing.F, what string) (list [][]byte) {
 	text, err := os.ReadFile("testdata/protocol2.txt")
-	if err != nil {
+	third, err3 := os.ReadFile("testdata/protocol3.txt")
+	if err := errors.Join(err, err3); err != nil {
 		f.Fatal(err)
 	}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(string(text) + string(third)) {
 		if fields := strings.Fields(line); fields[1] == what {
 			b, err := hex.DecodeString(fields[2])
 			if err != nil {
@@ -40,19 +41,24 @@ func (h tolerant) Send(msg []byte) {
 	h.queue = append(h.queue, func() {
 		for _, m := range h.machines {
 			if m.Err() == nil {
-				_ = m.Deliver(h.self, 0, slices.Clip(bytes.Clone(msg))) // hosts log it
+				_ = deliver(m, h.self, slices.Clip(bytes.Clone(msg))) // hosts log it
 			}
 		}
 	})
 }
 
-// enter adds a member of protocol 1, or a volatile, durable or ephemeral one of protocol 2. It delivers nothing.
+// enter adds a member of protocol 1, or a volatile, durable or ephemeral one of protocol 2 or 3. It delivers nothing.
 func (g *recorder) enter(self Member, mode uint8) tolerant {
 	h := tolerant{&recorded{recorder: g, self: self}}
-	h.machine = NewWith(self, &appended{}, h, []Options{{}, {Env: h}, {Env: h, Log: h}, {Env: h, Ephemeral: true}}[mode%4])
+	options, nodes := []Options{{}, {Env: h}, {Env: h, Log: h}, {Env: h, Ephemeral: true}}[mode%4], []uint32{7, 8}
+	if mode%8 > 4 {
+		options.Store, nodes = h, []uint32{7, 8, 9}
+	}
+	h.machine = NewWith(self, &appended{}, h, options)
 	g.members, g.machines = append(g.members, self), append(g.machines, h.machine)
-	h.machine.Nodes([]uint32{7, 8}, []uint32{7, 8, 9})
+	h.machine.Nodes(nodes, []uint32{7, 8, 9})
 	h.machine.Formed(44)
+	h.machine.Vacant([]uint32{8, 9})
 	for _, m := range g.machines {
 		m.View(g.members, nil)
 		m.Thaw()
@@ -74,6 +80,7 @@ func FuzzDeliver(f *testing.F) {
 	for i, msg := range append(transcript(f, "message"),
 		append(message(kindPart, nonce, 9, 0, 0), 'a'), message(kindAdopt, 701), message(kindRetry, nonce), message(kindResume, nonce),
 		message(kindHeartbeat, nonce, 1, 2), message(kindExpire, nonce, 9, 500, 901),
+		appendList(message(kindSkip, nonce), []uint64{8<<32 | 400}),
 		appendBytes(message(kindBatch, nonce), message(kindGone, 701)),
 	) {
 		f.Add(msg, uint8(i), uint8(i), i%3 == 0)
@@ -88,7 +95,7 @@ func FuzzDeliver(f *testing.F) {
 		if fromJoiner {
 			sender = joiner
 		}
-		g.step(int(at % 24))
+		g.step(int(at % 40))
 		sender.Send(msg)
 		joiner.machine.Propose(801, 6, []byte("b"))
 		if g.step(1000); len(g.queue) > 0 {
@@ -122,6 +129,9 @@ func checkImage(t *testing.T, m *Machine) {
 	if err := errors.Join(err, again.Restore(image)); err != nil {
 		t.Fatal(err)
 	}
+	if m.options.Store != nil { // its image ends with the last placed event
+		m.held, m.stamp, m.old = m.held[:m.placed], m.stampAt(m.placed), m.placed
+	}
 	m.apply(len(m.held))
 	got, want := again.state.(*appended).text, m.state.(*appended).text
 	if !bytes.Equal(got, want) || again.Stamp() != m.Stamp() || !maps.Equal(again.clients, m.clients) {
@@ -133,9 +143,13 @@ func checkImage(t *testing.T, m *Machine) {
 func FuzzRecover(f *testing.F) {
 	records := transcript(f, "record")
 	for i := 1; i < len(records); i++ {
-		f.Add(transcript(f, "image")[0], records[i-1], records[i])
+		f.Add(transcript(f, "image")[i%2], records[i-1], records[i])
 	}
 	f.Fuzz(func(t *testing.T, image, first, second []byte) {
+		third := NewWith(Member{}, &appended{}, &recorded{}, Options{Store: &recorded{}})
+		if third.Restore(bytes.NewReader(image)) == nil && third.Replay(first) == nil && third.Replay(second) == nil {
+			checkImage(t, third)
+		}
 		g, state := &recorder{t: t}, &appended{}
 		h := &recorded{recorder: g, self: Member{Node: 7, Process: 301}}
 		m := NewWith(h.self, state, h, Options{Env: h, Log: h})

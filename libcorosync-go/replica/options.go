@@ -69,7 +69,7 @@ type Outcome struct {
 	// Unverified: too few copies are intact to prove that the latest one has all acknowledged changes.
 	Unverified bool
 	// UnknownLeases: a node may hold a lease that this history does not know. No change is applied until [Machine.Resume].
-	// Outsiders: that node may be outside the ring, so that it has not been told.
+	// Outsiders: that node may have no member, so that it has not been told.
 	UnknownLeases, Outsiders bool
 	// Continuous: there has been no primary without this member since its last one.
 	Continuous bool

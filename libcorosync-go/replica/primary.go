@@ -27,6 +27,7 @@ type plan struct {
 
 	continuous map[Member]bool // see Outcome; for an ephemeral state only
 	informed   bool            // likewise: no primary has followed the winning history
+	unaware    bool            // likewise: it may not know all leases
 
 	election *election // without the foreign records and copies
 
@@ -233,6 +234,7 @@ func (e *election) decideEphemeral(id uint64) plan {
 	pending := e.any(func(r *report) bool { return wins(r) && r.is(flagUnknownLeases) })
 	p.outcome.Outsiders = e.configured == nil || len(without(e.configured, e.ringNodes)) > 0
 	rivals := e.any(func(r *report) bool { return !wins(r) && r.established != 0 })
-	p.outcome.UnknownLeases = (!p.informed || pending) && (p.outcome.Outsiders || rivals)
+	p.unaware = !p.informed || pending
+	p.outcome.UnknownLeases = p.unaware && (p.outcome.Outsiders || rivals)
 	return p
 }

@@ -46,6 +46,7 @@ const (
 	flagUnsafe         // its daemon does not report which messages all nodes have
 	flagStalled        // see Machine.Stalled
 	flagMinorityQuorum // see Machine.MinorityQuorum
+	flagRestarted      // an earlier process of the node was in a session
 	flagForeign        // set by an election: the copy belongs to another history
 )
 

@@ -40,7 +40,7 @@ func (m *Machine) report() *report {
 	r.record, r.copy, r.applied, r.recall = v.record, m.position(), m.applied, uint64(len(m.recent.events))
 	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastToken>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
-		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum)
+		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted)
 	if v.damaged { // it may lack any part of its last session
 		r.holds, r.vouched = max(r.holds, 1)-1, nil
 	}

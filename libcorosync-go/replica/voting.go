@@ -7,6 +7,7 @@ type voting struct {
 	// damaged: the copy of the state may lack changes that this node has confirmed. moved: the files were written by
 	// another node, or in another cluster. Both end when the member has the history of a primary.
 	damaged, moved bool
+	restarted      bool // the record was not blank at the start
 
 	loading bool // the record is being read again
 	saving  bool
@@ -23,7 +24,7 @@ func (m *Machine) Opened(r Record, partial bool) {
 	if !moved {
 		r.Node, r.Cluster = m.self.Node, m.options.Cluster
 	}
-	m.voting = voting{record: r, damaged: r.Damaged || partial, moved: moved}
+	m.voting = voting{record: r, damaged: r.Damaged || partial, moved: moved, restarted: r.Highest() > 0}
 }
 
 func (v *voting) expect(completion func(loaded Record)) {
