@@ -141,7 +141,7 @@ type Machine struct {
 // wins even if its state is stale or empty, so overlapping faults can lose acknowledged changes. Prefer [NewWith].
 func New(self Member, state State, host Host) *Machine {
 	m := &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
-	m.retiring, m.modern = make(map[Member]bool), make(map[uint32]uint32)
+	m.retiring, m.peers = make(map[Member]bool), make(map[Member]responsiveness)
 	return m
 }
 
@@ -183,6 +183,9 @@ func (m *Machine) View(members, left []Member) {
 			continue
 		}
 		delete(m.retiring, gone)
+		if m.peers[gone] == suspect { // a new process may get its ID
+			m.peers[gone] = quiet
+		}
 		if m.options.Leases == nil || m.protocol != 2 {
 			m.hold(entry{kind: kindGone, by: gone})
 		}
@@ -210,8 +213,8 @@ func (m *Machine) regroup() {
 		return
 	}
 	m.phase = Asking
-	if m.members[0] == m.self {
-		m.host.Send(message(kindRound, max(m.host.Random(), 1)))
+	if m.initiator() == m.self {
+		m.beginRound()
 	}
 	m.claim()
 }
@@ -402,6 +405,7 @@ func (m *Machine) round(nonce uint64) {
 // decide ends the round when all members have answered.
 func (m *Machine) decide(place uint64) {
 	if len(m.heres) < len(m.members) {
+		m.skipSuspects()
 		return
 	}
 	if len(m.reports) == len(m.members) {

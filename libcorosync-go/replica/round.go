@@ -60,6 +60,7 @@ func (m *Machine) elect(place uint64) {
 	for i := m.old; i < len(m.held); i++ {
 		m.held[i].protocol = 2
 	}
+	m.expectReports()
 	m.third = third && m.options.Store != nil
 	m.plan, m.accepts = m.makePlan(m.third), make(map[Member]bool, len(m.members))
 	for _, r := range m.plan.election.reports {

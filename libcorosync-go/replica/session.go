@@ -34,9 +34,9 @@ type standing struct {
 	unknownLeases         bool
 	retiring              map[Member]bool
 
-	unsafe, stalled, minorityQuorum bool              // see reportFlags
-	vacant, unloaded                []uint32          // see report
-	modern                          map[uint32]uint32 // the last process of each node that has spoken protocol 3
+	unsafe, stalled, minorityQuorum bool     // see reportFlags
+	vacant, unloaded                []uint32 // see report
+	peers                           map[Member]responsiveness
 
 	// lineage has the IDs of the sessions that the history went through, and tip that of the last one in which this
 	// member applied a change.

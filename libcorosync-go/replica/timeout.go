@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"maps"
 	"math/bits"
 	"slices"
 )
@@ -9,37 +10,70 @@ import (
 // message that names it. It finds all of that in the total order when it continues, and follows the session like any other
 // member. So a timeout decides only when the others stop waiting.
 
-// Round identifies the round that is open in a ring with quorum. The host calls [Machine.Timeout] at intervals while the same
-// one stays open.
-func (m *Machine) Round() (id uint64, open bool) {
-	return m.nonce, m.options.Store != nil && m.phase == Asking && !m.frozen
-}
+// responsiveness is known of the processes that have spoken protocol 3. Only they can follow a round that ends without them.
+type responsiveness uint8
 
-// Timeout stops waiting for the members and the disks that the open round can do without.
+const (
+	responding responsiveness = 1 + iota // it has reported since the last plan or timeout
+	quiet
+	suspect // it has missed a timeout, so no round waits for it until it reports again
+)
+
+// InRound reports whether a ring with quorum is between two sessions. The host calls [Machine.Timeout] at intervals meanwhile.
+func (m *Machine) InRound() bool { return m.options.Store != nil && m.phase == Asking && !m.frozen }
+
+// Timeout stops waiting for the members and the disks that the round can do without.
 func (m *Machine) Timeout() {
-	if _, open := m.Round(); !open {
+	if !m.InRound() {
 		return
 	}
+	for i, member := range m.members {
+		if m.peers[member] == quiet && m.reports[member] == nil && (m.nonce != 0 || i == 0) {
+			m.peers[member] = suspect
+		}
+	}
+	m.expectReports()
 	m.timeouts++
 	m.voting.loading = false
 	m.sendReport()
 	m.accept()
-	if m.nonce == 0 { // the lowest member has not begun it; few others should at once
-		if m.timeouts == bits.Len(uint(slices.Index(m.members, m.self))) {
-			m.host.Send(message(kindRound, max(m.host.Random(), 1)))
-		}
+	if m.nonce == 0 && m.timeouts == bits.Len(uint(slices.Index(m.members, m.self))) { // few members at once
+		m.beginRound()
+	}
+	m.skipSuspects()
+}
+
+func (m *Machine) expectReports() {
+	for member, r := range m.peers {
+		m.peers[member] = max(r, quiet)
+	}
+}
+
+// initiator is the member that begins a round.
+func (m *Machine) initiator() Member {
+	if lowest := m.members[0]; lowest == m.self || m.peers[lowest] != suspect {
+		return lowest
+	}
+	i := slices.IndexFunc(m.members, func(o Member) bool { return m.peers[o] == responding || m.peers[o] == quiet })
+	return m.members[max(i, 0)]
+}
+
+func (m *Machine) beginRound() { m.host.Send(message(kindRound, max(m.host.Random(), 1))) }
+
+// skipSuspects proposes to end the round, if all other members have reported and suffice.
+func (m *Machine) skipSuspects() {
+	if !m.InRound() || m.plan != nil || m.skipping || m.reports[m.self] == nil {
 		return
 	}
 	var silent []uint64
 	for _, member := range m.members {
-		if r := m.reports[member]; r == nil && m.modern[member.Node] == member.Process {
+		if r := m.reports[member]; r == nil && m.peers[member] == suspect {
 			silent = append(silent, member.number())
 		} else if r == nil || !r.is(flagPositions) || r.ring != m.ring {
 			return
 		}
 	}
-	if m.plan == nil && !m.skipping && m.reports[m.self] != nil && m.makePlan(true).lenient {
-		m.skipping = true
+	if m.skipping = m.makePlan(true).lenient; m.skipping {
 		m.host.Send(appendList(message(kindSkip, m.nonce), silent))
 	}
 }
@@ -52,6 +86,8 @@ func (m *Machine) skip(silent []uint64, place uint64) {
 			if reports[member] = m.reports[member]; reports[member] == nil || !reports[member].is(flagPositions) {
 				return
 			}
+		} else if m.reports[member] == nil {
+			m.peers[member] = suspect
 		}
 	}
 	if len(reports) > 0 {
@@ -60,66 +96,18 @@ func (m *Machine) skip(silent []uint64, place uint64) {
 	}
 }
 
-// noteProtocol remembers which processes can follow a round that ends without them. If that was wrong, because a process ID
-// has been reused, the round is repeated.
+// noteProtocol takes any report, also a late one. If a round has ended without a member of an earlier release, because its
+// process ID has been used before, the round is repeated.
 func (m *Machine) noteProtocol(from Member, nonce uint64, r *report) {
+	if m.peers[from] == 0 {
+		maps.DeleteFunc(m.peers, func(o Member, _ responsiveness) bool { return o.Node == from.Node && !slices.Contains(m.members, o) })
+	}
 	if r != nil && r.is(flagPositions) {
-		m.modern[from.Node] = from.Process
+		m.peers[from] = responding
 		return
 	}
-	if m.modern[from.Node] == from.Process {
-		delete(m.modern, from.Node)
-	}
+	delete(m.peers, from)
 	if m.third && m.plan != nil && nonce == m.nonce {
 		m.retry()
-	}
-}
-
-// Stalled says whether this member's disk has stopped completing writes.
-func (m *Machine) Stalled(yes bool) {
-	if m.stalled != yes {
-		m.stalled = yes
-		m.reconsider()
-	}
-}
-
-// Vacant tells the nodes of the present ring that neither have the service configured nor store a state of it.
-func (m *Machine) Vacant(nodes []uint32) {
-	m.vacant = union(nodes)
-	m.reconsider()
-}
-
-// MinorityQuorum says whether fewer than half of the nodes can have quorum. The voters must then shrink with the ring.
-func (m *Machine) MinorityQuorum(yes bool) { m.minorityQuorum = yes }
-
-// reconsider begins another round if this member would change the result of the last one.
-func (m *Machine) reconsider() {
-	if m.third && m.plan != nil && !m.streaming && m.outdated() {
-		m.retry()
-	}
-}
-
-func (m *Machine) outdated() bool {
-	own, voters := m.reports[m.self], m.plan.session.Voters
-	voter := slices.Contains(voters, m.self.Node)
-	switch {
-	case own == nil && m.needs:
-		return true
-	case m.options.Ephemeral:
-		return false
-	case own != nil && !slices.Equal(own.configured, m.configured):
-		return true
-	case m.phase == Waiting:
-		return own == nil || len(within(m.plan.missing, without(m.vacant, own.vacant))) > 0
-	case m.stalled: // half of the voters can continue, but only in a session of their own
-		return voter && len(voters)%2 == 0 && m.plan.lenient && (own == nil || !own.is(flagStalled))
-	}
-	return !voter && m.active && !slices.Contains(m.receivers, m.self)
-}
-
-func (m *Machine) retry() {
-	if !m.retried {
-		m.retried = true
-		m.host.Send(message(kindRetry, m.nonce))
 	}
 }

@@ -21,7 +21,6 @@ const (
 type timers struct {
 	started, scheduled time.Duration
 
-	round   uint64 // see replica.Machine.Round
 	roundAt time.Duration
 
 	// surveyed is the ring of the last survey since the last tick.
@@ -83,11 +82,10 @@ func (c *Core) wakeBy(at time.Duration) {
 // watchRound starts the timeout of a new round, and asks about the nodes of the ring that the last one waits for.
 func (c *Core) watchRound() {
 	t := &c.timers
-	switch round, open := c.machine.Round(); {
-	case !open:
+	if !c.machine.InRound() {
 		t.roundAt = 0
-	case t.roundAt == 0 || round != t.round:
-		t.round, t.roundAt = round, c.host.Now()+roundTimeout
+	} else if t.roundAt == 0 {
+		t.roundAt = c.host.Now() + roundTimeout
 		c.wakeBy(t.roundAt)
 	}
 	if c.waiting && c.Quorate() && c.ring != 0 && !t.surveying && t.surveyed != c.ring && c.config.Store != nil &&
