@@ -137,6 +137,7 @@ func (e *election) assess(p *plan, ambiguous bool) {
 	for _, s := range e.sessions() {
 		if !e.succeeds(s) {
 			p.missing, incomplete = union(p.missing, e.absent(s.Voters)), true
+			p.outcome.Unverified = p.outcome.Unverified || e.known.Durable && e.known.Last.Number > 0
 		}
 		if !e.covers(s, p.best) {
 			p.missing, incomplete = union(p.missing, e.absentCopies()), incomplete || e.known.Durable

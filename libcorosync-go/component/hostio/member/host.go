@@ -87,7 +87,7 @@ func (e env) Established(o replica.Outcome) {
 	case o.Lost:
 		host.Noticef("%s; starting empty, because the service is not durable", lost)
 	case o.Unverified:
-		host.Warningf("most copies of the state are lost or damaged; continuing with the latest one, which may lack the last changes")
+		host.Warningf("too few nodes still have their own, intact files; continuing with the latest copy, which may lack the last changes")
 	}
 	e.core.lease.established(o)
 }
