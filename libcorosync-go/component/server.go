@@ -38,6 +38,9 @@ type Versioned = replica.Versioned
 // Streamer is implemented by a [Service] whose state is too large to copy at once.
 type Streamer = replica.Streamer
 
+// Rejoiner is implemented by a [Service] whose [Local] clients outlive a partition.
+type Rejoiner = replica.Rejoiner
+
 // Service is a state that all nodes keep equal. Its methods are called one at a time.
 //
 // Change, Gone and Load depend on nothing but their arguments and the state: no clock, no randomness,

@@ -18,6 +18,10 @@ const (
 
 var errSuffix = errors.New("the received changes do not continue this copy")
 
+// Rejoiner is a [State] that must know when its member has caught up after [Host.Lost]. Lost is followed either by Load, or
+// by the events that the member has missed and then by Rejoined.
+type Rejoiner interface{ Rejoined() }
+
 // recent has the last applied events, for members that have missed them.
 type recent struct {
 	events       []step
@@ -84,9 +88,10 @@ func (m *Machine) resumeAt(steps []step, r *report) int {
 		}
 		return -1
 	}
-	// A snapshot is usually smaller than all events. And a replacement must be able to refuse it.
+	// A snapshot is usually smaller than all events, or than those of an ephemeral state. A replacement must be able to refuse it.
 	replacing := slices.ContainsFunc(m.members, func(o Member) bool { return o.Node == r.member.Node && o != r.member })
-	if r.is(flagForeign) || r.stamp != m.stamp && (r.copy.placed.Events == 0 || replacing) || m.plan.renumber && r.applied != m.applied {
+	if r.is(flagForeign) || r.stamp != m.stamp && (r.copy.placed.Events == 0 || m.options.Ephemeral || replacing) ||
+		m.plan.renumber && r.applied != m.applied {
 		return -1
 	}
 	if i := find(r.copy.placed); i > 0 && steps[i-1].token == r.copy.token {
@@ -164,11 +169,21 @@ func (m *Machine) extend(h *image, keep int, events []entry) error {
 	}
 	m.adoptLineage(h)
 	if lost {
-		m.served = false
+		m.served, m.rejoining = false, true
 		m.host.Lost()
+	}
+	if m.old == 0 {
+		m.rejoined()
 	}
 	m.caughtUp()
 	return m.failure
+}
+
+func (m *Machine) rejoined() {
+	if s, ok := m.state.(Rejoiner); ok && m.rejoining {
+		s.Rejoined()
+	}
+	m.rejoining = false
 }
 
 // adoptLineage describes this copy as the primary's, once it has the same events.

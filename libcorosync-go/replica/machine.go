@@ -490,7 +490,9 @@ func (m *Machine) apply(n int) {
 			m.recent.shrink(0)
 		}
 		m.applying, m.token = e, e.token
-		m.one(e)
+		if m.one(e); i == m.old-1 {
+			m.rejoined()
+		}
 	}
 	m.applying = nil
 	m.forget(n)

@@ -39,7 +39,8 @@ type placement struct {
 	// acknowledged changes. It has all of those of the other sessions in the lineage.
 	cuts map[uint64]uint64
 	// behind says that the state lacks acknowledged changes until the events from before the session are applied.
-	behind bool
+	behind    bool
+	rejoining bool // Rejoined is due then
 }
 
 // position is where a copy stands in its history.

@@ -47,6 +47,7 @@ type events struct {
 	host     *Host
 	channels *evt.State
 	replays  evt.Replays
+	missing  bool // the events that are applied were published while this node was absent
 	clock
 }
 
@@ -234,6 +235,9 @@ func (s *events) publish(c *client, r message) {
 
 // published is called with each event on each node.
 func (s *events) published(channel uint64, e *evt.Event) {
+	if s.missing {
+		return
+	}
 	deliver := (*evt.Mailbox).Deliver
 	if s.replays.Repeated(e) {
 		deliver = (*evt.Mailbox).Replay
@@ -300,6 +304,7 @@ func (s *events) gone(*client)          {}
 
 // lost opens again what the client had open.
 func (s *events) lost(c *client) {
+	s.missing = true
 	own := s.of(c)
 	for handle, o := range own.opens {
 		c.reattach(evt.Request{Op: evt.Attach, ID: o.channel, Name: o.name}.Append(), func(b []byte) {
@@ -322,6 +327,7 @@ func (s *events) revoke(c *client, own *evtClient, handle uint64) {
 
 // loaded reports the gap to all subscribers, and then delivers the missed events that are still kept.
 func (s *events) loaded() {
+	s.missing = false
 	s.replays.Loaded()
 	for _, c := range s.host.clients {
 		if own, ok := c.own.(*evtClient); ok {

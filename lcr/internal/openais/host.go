@@ -205,6 +205,8 @@ func (s streamed) Restore(r io.Reader) error { return s.loaded(s.Streamer.Restor
 
 func (o observed) Load(saved []byte) error { return o.loaded(o.Service.Load(saved)) }
 
+func (o observed) Rejoined() { _ = o.loaded(nil) }
+
 func (o observed) loaded(err error) error {
 	if l, ok := o.h.service.(loader); ok && err == nil {
 		l.loaded()
