@@ -96,6 +96,8 @@ func (m *Machine) resumeAt(steps []step, r *report) int {
 	}
 	if i := find(r.copy.placed); i > 0 && steps[i-1].token == r.copy.token {
 		return i
+	} else if i > 0 && m.options.Ephemeral && r.copy.token != 0 { // it may have applied events that have new tokens here
+		return -1
 	}
 	return find(r.applied)
 }

@@ -90,12 +90,11 @@ func (e *election) choose(id uint64) plan {
 func (e *election) chooseEphemeral(id uint64) plan {
 	p := e.decideEphemeral(id)
 	p.election, p.best = e, e.only(func(r *report) bool { return r.stamp == p.winner.stamp }).furthest()
-	if p.outcome.UnknownLeases = p.outcome.UnknownLeases || p.unaware && e.any(has(flagRestarted)); p.outcome.UnknownLeases {
-		// The owners of a process that has just exited need their grace period. And one that hangs may have been disconnected.
-		p.outcome.Outsiders = p.outcome.Outsiders || len(e.withoutProcess()) > 0
-	}
+	// The owners of a process that has just exited need their grace period. And one that hangs may have been disconnected.
+	used := p.outcome.UnknownLeases || e.any(has(flagRestarted|flagDamaged))
+	p.outcome.UnknownLeases, p.outcome.Outsiders = p.unaware, p.outcome.Outsiders || used && len(e.withoutProcess()) > 0
 	p.renumber = !p.informed // another history may have issued higher tokens
-	p.lenient = p.informed && !p.outcome.UnknownLeases && !e.any(has(flagUnsafe))
+	p.lenient = !p.unaware && !e.any(has(flagUnsafe))
 	return p
 }
 

@@ -199,7 +199,7 @@ func (c *Core) checkReady() {
 	case phase == replica.Waiting && c.partial:
 		c.failure = errors.New("the previous process exited before it had transferred the state")
 	case phase == replica.Running:
-		c.ready = true
+		c.ready = !c.machine.UnknownLeases() || c.lease.resumeAt > c.host.Now()+LeaseGrace
 	case blocked != nil && c.ring != 0 && phase != replica.Outside:
 		c.ready = !c.othersAreStarting()
 	}
