@@ -6,14 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"syscall"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
-	bolterrors "go.etcd.io/bbolt/errors"
 )
 
 // version is that of both databases.
@@ -21,6 +20,7 @@ const version = 1
 
 var (
 	errDamaged = errors.New("the file is damaged")
+	errLocked  = errors.New("another process has locked the file")
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 	bucketMeta, keyHead = []byte("meta"), []byte("head")
@@ -37,92 +37,88 @@ func guard(f func() error) (err error) {
 	return f()
 }
 
-// openDatabase opens or creates a database, and waits at most for timeout while another process has it.
-func openDatabase(path string, timeout time.Duration) (db *bolt.DB, err error) {
-	info, statErr := os.Stat(path)
-	created := statErr != nil || info.Size() == 0
-	err = guard(func() error {
-		open := func(path string, flags int, mode os.FileMode) (*os.File, error) {
-			return openVerified(path, flags, mode, timeout)
+// openFile reports a fault of the medium or the file system as damage.
+func openFile(path string, flags int) (*os.File, error) {
+	f, err := os.OpenFile(path, flags, 0o600)
+	if errors.Is(err, syscall.EIO) || errors.Is(err, syscall.EBADMSG) || errors.Is(err, syscall.EUCLEAN) {
+		err = fmt.Errorf("%w: %w", errDamaged, err)
+	}
+	return f, err
+}
+
+// openLocked takes the lock that bbolt would take, and waits at most for timeout while another process has it.
+func openLocked(path string, flags int, timeout time.Duration) (*os.File, error) {
+	const interval = 50 * time.Millisecond
+	for deadline := time.Now().Add(timeout); ; time.Sleep(interval) {
+		f, err := openFile(path, os.O_RDWR|flags)
+		if err != nil {
+			return nil, err
 		}
-		db, err = bolt.Open(path, 0o600, &bolt.Options{Timeout: timeout, FreelistType: bolt.FreelistMapType, OpenFile: open})
+		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if err == nil && hasName(f, path) { // the previous owner may have replaced it
+			return f, nil
+		}
+		_ = f.Close()
+		if err != nil && !errors.Is(err, syscall.EWOULDBLOCK) {
+			return nil, err
+		}
+		if time.Until(deadline) < interval {
+			return nil, errLocked
+		}
+	}
+}
+
+func hasName(f *os.File, path string) bool {
+	opened, _ := f.Stat()
+	named, _ := os.Stat(path)
+	return os.SameFile(opened, named) // false after an error
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// openDatabase gives a locked file to bbolt, which closes it. The file must be empty, or have passed a scan.
+func openDatabase(f *os.File) (db *bolt.DB, err error) {
+	open := func(string, int, os.FileMode) (*os.File, error) { return f, nil }
+	err = guard(func() error {
+		db, err = bolt.Open(f.Name(), 0o600, &bolt.Options{FreelistType: bolt.FreelistMapType, OpenFile: open})
 		return err
 	})
-	var errno syscall.Errno
-	switch {
-	case err == nil && created:
-		if err = syncDir(filepath.Dir(path)); err != nil {
-			_ = db.Close()
-		}
-	case err == nil, errors.Is(err, errDamaged), errors.Is(err, bolterrors.ErrTimeout):
-	case !errors.As(err, &errno):
-		err = fmt.Errorf("%w: %w", errDamaged, err)
-	case created:
-		_ = os.Remove(path) // half a database, on a full disk
-	}
 	return db, err
 }
 
-// openVerified takes the lock that bbolt would take, so that the pages do not change while they are verified.
-func openVerified(path string, flags int, mode os.FileMode, timeout time.Duration) (*os.File, error) {
-	f, err := os.OpenFile(path, flags, mode)
+// withDatabase is openDatabase for one call of use.
+func withDatabase(f *os.File, use func(*bolt.DB) error) error {
+	db, err := openDatabase(f)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err = lock(f, timeout); err == nil {
-		err = verifyPages(f)
-	}
-	if err != nil {
-		_ = f.Close()
-		return nil, err
-	}
-	return f, nil
+	return guard(func() error { return errors.Join(use(db), db.Close()) })
 }
 
-func lock(f *os.File, timeout time.Duration) error {
-	const interval = 50 * time.Millisecond
-	for deadline := time.Now().Add(timeout); ; time.Sleep(interval) {
-		if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != syscall.EWOULDBLOCK {
-			return err
-		}
-		if time.Until(deadline) < interval {
-			return bolterrors.ErrTimeout
-		}
-	}
+func checksum(key, value []byte) uint32 {
+	return crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value)
 }
 
-// renameDamaged keeps a database and its journal under other names.
-func renameDamaged(path string) error {
-	// The journal goes first: once the name of the database is free, another process may create both.
-	_ = os.Rename(journalPath(path), journalPath(path)+".damaged") // it may have none
-	return os.Rename(path, path+".damaged")
-}
-
-// discard renames a damaged file, so that it can be examined.
-func (d *Dir) discard(path string, cause error, consequence string) error {
-	d.warn("%s: %v. It is renamed to %s.damaged, and %s", path, cause, filepath.Base(path), consequence)
-	return errors.Join(renameDamaged(path), syncDir(d.path))
-}
-
-// seal appends the checksum of a key and its value.
-func seal(key, value []byte) []byte {
-	return binary.LittleEndian.AppendUint32(value, crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, value))
-}
-
-// get returns the verified value of a key. It is valid during the transaction.
-func get(tx *bolt.Tx, bucket, key []byte) ([]byte, error) {
-	var sealed []byte
-	if b := tx.Bucket(bucket); b != nil {
-		sealed = b.Get(key)
-	}
-	end := len(sealed) - crc32.Size
-	if end < 0 {
+// get returns the verified value of a key. It is valid until the next call.
+func (c *contents) get(bucket, key []byte) ([]byte, error) {
+	at := c.find(bucket, key)
+	if at.size < crc32.Size {
 		return nil, fmt.Errorf("%w: key %x of %q is missing", errDamaged, key, bucket)
 	}
-	if crc32.Update(crc32.Checksum(key, castagnoli), castagnoli, sealed[:end]) != binary.LittleEndian.Uint32(sealed[end:]) {
+	if uint64(len(c.buffer)) < at.size {
+		c.buffer = make([]byte, at.size)
+	}
+	if _, err := c.file.ReadAt(c.buffer[:at.size], int64(at.offset)); err != nil {
+		return nil, fmt.Errorf("%w: %s", errDamaged, err.Error()) // a wrapped io.EOF would end an image
+	}
+	value := c.buffer[:at.size-crc32.Size]
+	if checksum(key, value) != binary.LittleEndian.Uint32(c.buffer[len(value):]) {
 		return nil, fmt.Errorf("%w: key %x of %q has a wrong checksum", errDamaged, key, bucket)
 	}
-	return sealed[:end], nil
+	return value, nil
 }
 
 func put(tx *bolt.Tx, bucket, key, value []byte) error {
@@ -131,15 +127,15 @@ func put(tx *bolt.Tx, bucket, key, value []byte) error {
 		return err
 	}
 	b.FillPercent = 1 // keys only ascend
-	return b.Put(key, seal(key, value))
+	return b.Put(key, binary.LittleEndian.AppendUint32(value, checksum(key, value)))
 }
 
 // getHead decodes the head of a database into v. It leaves v as it is if the database is empty.
-func getHead(tx *bolt.Tx, v any) error {
-	if first, _ := tx.Cursor().First(); first == nil {
-		return nil
+func (c *contents) getHead(v any) error {
+	if len(c.buckets) == 0 {
+		return c.damage
 	}
-	b, err := get(tx, bucketMeta, keyHead)
+	b, err := c.get(bucketMeta, keyHead)
 	if err != nil {
 		return err
 	}
@@ -155,4 +151,8 @@ func putHead(tx *bolt.Tx, v any) error {
 		return err
 	}
 	return put(tx, bucketMeta, keyHead, append([]byte{version}, b...))
+}
+
+func writeHead(db *bolt.DB, v any) error {
+	return db.Update(func(tx *bolt.Tx) error { return putHead(tx, v) })
 }

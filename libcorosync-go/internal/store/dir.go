@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -15,6 +16,8 @@ type Dir struct {
 	path string
 	warn func(format string, args ...any)
 	lock *os.File // keeps Adopt away
+	// logFailed keeps a record that was on its way from clearing Damaged.
+	logFailed atomic.Bool
 }
 
 // Open creates the directory if it is missing. warn reports damaged files.

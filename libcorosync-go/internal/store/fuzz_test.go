@@ -52,7 +52,7 @@ func FuzzJournal(f *testing.F) {
 				t.Errorf("frame %d is written differently", out.sequence)
 			}
 			var h text
-			if err := replay(frame.batch, &h); err != nil && !errors.Is(err, errDamaged) || h.Len() > len(frame.batch) {
+			if err := eachRecord(frame.batch, h.Replay); err != nil && !errors.Is(err, errDamaged) || h.Len() > len(frame.batch) {
 				t.Errorf("%d bytes from a batch of %d: %v", h.Len(), len(frame.batch), err)
 			}
 		}
@@ -147,10 +147,13 @@ func FuzzPages(f *testing.F) {
 		data := bytes.Clone(whole)
 		copy(data[(int(page)*blockSize+int(offset)%blockSize)%len(data):], patch)
 		check(t, os.WriteFile(path, data, 0o600))
-		l, err := d.openSlot(path)
+		s, err := d.openSlot(path)
 		check(t, err)
+		defer s.close()
 		var h text
-		check(t, errors.Join(l.db.View(func(tx *bolt.Tx) error { return l.read(tx, &h) }), l.db.Close()))
+		if check(t, s.load(&h)); !slices.Contains([]string{"", sampleImage, sampleImage + "one"}, h.String()) {
+			t.Errorf("recovered %d bytes that are no prefix", h.Len())
+		}
 		if len(d.warnings) > 0 {
 			d.wantKept(path, data)
 		} else if h.String() != sampleImage+"one" {

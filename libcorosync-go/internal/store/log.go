@@ -2,12 +2,12 @@ package store
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -31,6 +31,7 @@ const (
 
 // Log is a durable state. It implements replica.Log. All that is queued while one commit runs goes into the next one.
 type Log struct {
+	dir    *Dir
 	path   string
 	shared bool
 	wake   chan struct{}
@@ -46,11 +47,13 @@ type Log struct {
 
 	// The rest belongs to Run.
 	db      *bolt.DB
+	file    *os.File // of db
 	head    head
 	journal journal
 	// journaled has the batches that are only in the journal.
 	journaled [][]byte
 	pending   *imageWriter
+	unsealed  bool      // no frame follows the last commit
 	size      int64     // of the used part of the file
 	checked   time.Time // when there was room
 	trimmed   int64     // bytes that had been written at the last trim
@@ -70,8 +73,15 @@ type imageWriter struct {
 	bytes              int
 }
 
-func newLog(path string, db *bolt.DB) *Log {
-	return &Log{path: path, db: db, wake: make(chan struct{}, 1), head: head{Batches: []uint64{0}}}
+func newLog(dir *Dir, s *slot, db *bolt.DB) *Log {
+	l := &Log{
+		dir: dir, path: s.path, wake: make(chan struct{}, 1), recency: s.head.Recency, imageBytes: s.imageBytes, logBytes: s.logBytes,
+		db: db, file: s.file, head: s.head, journal: s.journal, unsealed: s.head.Salt != 0,
+	}
+	for _, f := range s.frames {
+		l.remember(f)
+	}
+	return l
 }
 
 // Shared reports whether another process had the other slot locked when the log was opened.
@@ -158,34 +168,6 @@ func (l *Log) Busy() time.Duration {
 	return time.Since(l.busySince)
 }
 
-// Run writes until ctx ends or a write fails, and closes the file. It calls stored with the number of the calls of
-// Append and Reset that are on disk.
-func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
-	defer func() { _ = l.db.Close() }() // each commit was synchronous
-	defer l.journal.close()
-	for ctx.Err() == nil {
-		if l.pending == nil {
-			select {
-			case <-l.wake:
-			case <-ctx.Done():
-				return nil
-			}
-		}
-		l.mu.Lock()
-		queue, calls, recency := l.queue, l.calls, l.recency
-		l.queue = nil
-		l.mu.Unlock()
-		if err := guard(func() error { return l.write(queue, recency) }); err != nil {
-			if errors.Is(err, errDamaged) {
-				err = errors.Join(err, renameDamaged(l.path))
-			}
-			return fmt.Errorf("writing %s: %w", l.path, err)
-		}
-		stored(calls)
-	}
-	return nil
-}
-
 func (l *Log) write(queue []operation, recency [2]uint64) error {
 	for {
 		next := slices.IndexFunc(queue, func(o operation) bool { return o.image != nil })
@@ -223,7 +205,9 @@ func (l *Log) write(queue []operation, recency [2]uint64) error {
 
 // remember keeps a frame for the next transaction.
 func (l *Log) remember(f frame) {
-	l.head.Recency = f.recency
+	if l.head.Recency = f.recency; len(f.batch) == 0 {
+		return
+	}
 	if n := len(l.journaled); n == 0 || len(l.journaled[n-1]) >= maxBatch {
 		l.journaled = append(l.journaled, make([]byte, 0, maxBatch+maxBatch/4))
 	}
@@ -239,9 +223,22 @@ func (l *Log) begin() error {
 		if unix.Statfs(l.path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
 			return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
 		}
+		if err := errors.Join(checkFile(l.file, l.size), checkFile(l.journal.file, journalSize)); err != nil {
+			return err
+		}
 		l.checked = now
 	}
 	l.setBusy(now)
+	l.unsealed = true
+	return nil
+}
+
+// checkFile detects that an open file has been deleted or truncated. Writes to it would still succeed.
+func checkFile(f *os.File, size int64) error {
+	var stat unix.Stat_t
+	if f != nil && unix.Fstat(int(f.Fd()), &stat) == nil && (stat.Nlink == 0 || stat.Size < size) {
+		return fmt.Errorf("%w: %s was deleted or truncated while in use", errDamaged, f.Name())
+	}
 	return nil
 }
 
@@ -252,7 +249,7 @@ func (l *Log) prepareJournal() error {
 	}
 	if l.head.Salt == 0 {
 		l.head.Salt = rand.Uint32() | 1
-		if err := createJournal(l.path); err != nil {
+		if err := l.journal.create(l.path); err != nil {
 			return err
 		}
 	}
@@ -263,6 +260,9 @@ func (l *Log) prepareJournal() error {
 // beginImage begins a generation. It completes the image if the records that follow depend on it.
 func (l *Log) beginImage(o operation) error {
 	if err := l.finishImage(); err != nil {
+		return err
+	}
+	if err := scanFile(l.file).damage; err != nil { // bbolt will walk the old pages to free them
 		return err
 	}
 	l.pending = &imageWriter{source: o.image, generation: l.head.Image + uint64(len(l.head.Batches))}
@@ -280,14 +280,19 @@ func (l *Log) finishImage() (err error) {
 	return err
 }
 
-// commit writes the journal's batches, the queued ones, and a part of a pending image, in one transaction.
+// commit is transact, unless there is nothing to write.
 func (l *Log) commit(queue []operation, recency [2]uint64) error {
+	if len(l.journaled)+len(queue) == 0 && l.pending == nil && recency == l.head.Recency {
+		return nil
+	}
+	return l.transact(queue, recency)
+}
+
+// transact writes the journal's batches, the queued ones, and a part of a pending image, in one transaction.
+func (l *Log) transact(queue []operation, recency [2]uint64) error {
 	batches := l.journaled
 	for _, o := range queue {
 		batches = append(batches, o.batch)
-	}
-	if len(batches) == 0 && l.pending == nil && recency == l.head.Recency {
-		return nil
 	}
 	l.checked = time.Time{} // a transaction may take much space
 	if err := l.begin(); err != nil {
@@ -297,15 +302,15 @@ func (l *Log) commit(queue []operation, recency [2]uint64) error {
 	if err := l.prepareJournal(); err != nil {
 		return err
 	}
-	l.head.Recency, l.head.Frames, l.journaled, l.journal.offset = recency, l.journal.sequence, nil, 0
+	l.journal.sequence++ // if this transaction is lost, the next frame reveals the gap
+	l.head.Recency, l.head.Frames, l.head.Filled = recency, l.journal.sequence, l.journal.filled
+	l.journaled, l.journal.offset = nil, 0
 	err := l.db.Update(func(tx *bolt.Tx) error {
 		l.size = tx.Size()
-		last := len(l.head.Batches) - 1
 		for _, batch := range batches {
-			if err := put(tx, logBucket(l.head.Image+uint64(last)), key(l.head.Batches[last]), batch); err != nil {
+			if err := l.head.addBatch(tx, batch); err != nil {
 				return err
 			}
-			l.head.Batches[last]++
 		}
 		if l.pending != nil {
 			if err := l.continueImage(tx); err != nil {

@@ -1,17 +1,20 @@
 package store
 
 import (
+	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/fnv"
 	"io"
 	"os"
 	"slices"
+
+	bolt "go.etcd.io/bbolt"
 )
 
 // bbolt trusts all pages but its two meta pages. A wrong length exhausts the memory and a cycle the stack, and neither can
-// be recovered from. A used page on the free list is overwritten later. This file verifies the structure before bbolt reads it.
+// be recovered from. A used page on the free list is overwritten later. So bbolt only writes. This file verifies the structure
+// before that, and finds the values, also those beside a damaged page.
 //
 // The layout is version 2 of bbolt's format, in the byte order of the machine:
 //
@@ -38,7 +41,7 @@ var native = binary.NativeEndian
 type meta struct{ pageSize, root, freeList, pages, transaction uint64 }
 
 // readMeta returns the zero value if there is no valid meta page at the offset.
-func readMeta(f *os.File, offset uint64) meta {
+func readMeta(f io.ReaderAt, offset uint64) meta {
 	var b [metaSize]byte
 	_, err := f.ReadAt(b[:], int64(offset+pageHeader))
 	sum := fnv.New64a()
@@ -49,43 +52,80 @@ func readMeta(f *os.File, offset uint64) meta {
 	return meta{uint64(native.Uint32(b[8:])), native.Uint64(b[16:]), native.Uint64(b[32:]), native.Uint64(b[40:]), native.Uint64(b[48:])}
 }
 
-// latestMeta returns the meta page that bbolt will use.
-func latestMeta(f *os.File) meta {
-	m := readMeta(f, 0)
+// latestMeta returns the meta page that bbolt will use, and whether the other one is valid too.
+func latestMeta(f io.ReaderAt) (m meta, both bool) {
+	first := readMeta(f, 0)
+	m = first
 	for size := uint64(minPageSize); m.pageSize == 0 && size <= maxPageSize; size *= 2 {
 		m = readMeta(f, size)
 	}
-	if second := readMeta(f, m.pageSize); second.transaction > m.transaction {
-		return second
+	second := readMeta(f, m.pageSize)
+	if second.transaction > m.transaction {
+		m = second
 	}
-	return m
+	return m, first.pageSize != 0 && second.pageSize != 0
 }
 
-// verifyPages checks that each page of a locked file has at most one use, and that each element lies within its page. It
-// reads no data.
-func verifyPages(f *os.File) error {
-	m := latestMeta(f)
+// contents is the index of a database.
+type contents struct {
+	file    io.ReaderAt
+	buckets map[string]*bucket
+	buffer  []byte
+	// damage is the first fault in the structure. maybeStale says that the latest transaction may be lost.
+	damage     error
+	maybeStale bool
+}
+
+type bucket struct {
+	values  map[string]extent
+	lastKey []byte
+	// ambiguous says that the values may belong to another bucket, which their checksums do not reveal.
+	ambiguous bool
+}
+
+type extent struct{ offset, size uint64 }
+
+// find returns the zero value for a missing key.
+func (c *contents) find(bucket, key []byte) extent {
+	if b := c.buckets[string(bucket)]; b != nil && !b.ambiguous {
+		return b.values[string(key)]
+	}
+	return extent{}
+}
+
+func scanFile(f *os.File) *contents {
 	info, err := f.Stat()
-	if err != nil || m.pageSize == 0 { // bbolt initializes or refuses it
-		return err
+	if err != nil {
+		return &contents{damage: fmt.Errorf("%w: %w", errDamaged, err)}
 	}
-	if m.pageSize < minPageSize || m.pages > uint64(info.Size())/m.pageSize {
-		return fmt.Errorf("%w: it is truncated", errDamaged)
-	}
-	v := pageVerifier{file: f, pageSize: m.pageSize, used: make([]bool, m.pages)}
-	root := v.page(m.root)
-	v.require(root.count > 0 || m.transaction <= 1, "its buckets are missing") // each commit leaves a head
-	v.tree(root, 0)
-	v.freeList(v.page(m.freeList))
-	return v.err
+	return scan(f, uint64(info.Size()))
 }
 
-// pageVerifier keeps the first error, and reads nothing after it.
-type pageVerifier struct {
-	file     *os.File
+// scan checks that each page of a locked file has at most one use, that each element lies within its page, and that the keys
+// are in order. It reads no values.
+func scan(f io.ReaderAt, size uint64) *contents {
+	// A meta page lies within one sector, so a power cut does not tear it. bbolt would silently use the other one.
+	m, both := latestMeta(f)
+	s := scanner{contents: &contents{file: f, buckets: map[string]*bucket{}, maybeStale: !both}, pageSize: m.pageSize}
+	if !s.require(m.pageSize >= minPageSize, "it has no valid meta page") {
+		return s.contents
+	}
+	s.require(both, "a meta page is invalid")
+	s.require(m.pages <= size/m.pageSize, "it is truncated")
+	s.used, s.owners = make([]bool, min(m.pages, size/m.pageSize)), map[uint64]*bucket{}
+	s.freeList(s.page(m.freeList, &s.root)) // first, because free pages have old values with valid checksums
+	s.tree(s.page(m.root, &s.root), &s.root, 0)
+	s.require(len(s.buckets) > 0 || m.transaction <= 1, "its buckets are missing") // each commit leaves a head
+	return s.contents
+}
+
+// scanner skips what is damaged, and continues with the rest.
+type scanner struct {
+	*contents
 	pageSize uint64
+	root     bucket
 	used     []bool
-	err      error
+	owners   map[uint64]*bucket // of the free pages, and of those that have a header
 }
 
 // page has the offsets of a page's first element and of its end.
@@ -94,84 +134,123 @@ type page struct {
 	count, from, end uint64
 }
 
-func (v *pageVerifier) require(holds bool, violation string) bool {
-	if !holds && v.err == nil {
-		v.err = fmt.Errorf("%w: %s", errDamaged, violation)
+func (s *scanner) require(holds bool, violation string) bool {
+	if !holds && s.damage == nil {
+		s.damage = fmt.Errorf("%w: %s", errDamaged, violation)
 	}
-	return v.err == nil
+	return holds
 }
 
-func (v *pageVerifier) read(offset, size uint64) []byte {
+// read returns zeros for what it cannot read.
+func (s *scanner) read(offset, size uint64) []byte {
 	b := make([]byte, size)
-	if v.err == nil {
-		if _, err := v.file.ReadAt(b, int64(offset)); v.require(!errors.Is(err, io.EOF), "it is truncated") {
-			v.err = err
-		}
+	if _, err := s.file.ReadAt(b, int64(offset)); err != nil {
+		s.require(false, err.Error())
 	}
 	return b
 }
 
-func (v *pageVerifier) claim(id uint64) {
-	if v.require(id >= 2 && id < uint64(len(v.used)) && !v.used[id], "a page is out of range or used twice") {
-		v.used[id] = true
-	}
+func (s *scanner) inRange(id uint64) bool {
+	return s.require(id >= 2 && id < uint64(len(s.used)), "a page is out of range")
+}
+
+func (s *scanner) claim(id uint64) bool {
+	return s.inRange(id) && s.require(raise(&s.used[id]), "a page is used twice")
 }
 
 func pageAt(header []byte, offset, size uint64) page {
 	return page{native.Uint16(header[8:]), uint64(native.Uint16(header[10:])), offset + pageHeader, offset + size}
 }
 
-// page claims a page with its continuation.
-func (v *pageVerifier) page(id uint64) page {
-	v.claim(id)
-	header := v.read(id*v.pageSize, pageHeader)
-	v.require(native.Uint64(header) == id, "a page has a wrong ID")
-	pages := 1 + uint64(native.Uint32(header[12:]))
-	for i := uint64(1); i < pages && v.err == nil; i++ {
-		v.claim(id + i)
+// page claims a page with its continuation. It returns the zero value for one that must not be read.
+func (s *scanner) page(id uint64, owner *bucket) page {
+	if !s.inRange(id) {
+		return page{}
 	}
-	return pageAt(header, id*v.pageSize, pages*v.pageSize)
+	s.claim(id)
+	if other := s.owners[id]; other != nil {
+		other.ambiguous = other.ambiguous || other != owner
+		return page{}
+	}
+	s.owners[id] = owner
+	header := s.read(id*s.pageSize, pageHeader)
+	if !s.require(native.Uint64(header) == id, "a page has a wrong ID") {
+		return page{}
+	}
+	pages := uint64(1)
+	for pages <= uint64(native.Uint32(header[12:])) && s.claim(id+pages) {
+		pages++
+	}
+	return pageAt(header, id*s.pageSize, pages*s.pageSize)
 }
 
-func (v *pageVerifier) tree(p page, depth int) {
+// tree returns the first key under a page.
+func (s *scanner) tree(p page, b *bucket, depth int) (first []byte) {
 	valid := p.kind == leafPage || p.kind == branchPage && p.count > 0
-	if !v.require(valid && depth < maxDepth && p.from+p.count*elementSize <= p.end, "a page is malformed") {
-		return
+	if !s.require(valid && depth < maxDepth && p.from+p.count*elementSize <= p.end, "a page is malformed") {
+		return nil
 	}
-	elements := v.read(p.from, p.count*elementSize)
-	for i := uint64(0); i < p.count && v.err == nil; i++ {
+	elements := s.read(p.from, p.count*elementSize)
+	for i := range p.count {
 		e, at := elements[i*elementSize:], p.from+i*elementSize
 		field := func(n int) uint64 { return uint64(native.Uint32(e[4*n:])) }
+		var key []byte
 		if p.kind == branchPage {
-			v.require(at+field(0)+field(1) <= p.end, "a key exceeds its page")
-			v.tree(v.page(native.Uint64(e[8:])), depth+1)
-			continue
+			key = s.tree(s.page(native.Uint64(e[8:]), b), b, depth+1)
+			s.require(bytes.Equal(key, s.key(p, at+field(0), field(1))), "a branch has a wrong key")
+		} else if value := (extent{at + field(1) + field(2), field(3)}); s.require(value.offset+value.size <= p.end, "a value exceeds its page") {
+			key = s.key(p, at+field(1), field(2))
+			s.require((field(0)&bucketElement != 0) == (b == &s.root), "a value has wrong flags")
+			s.add(b, key, value)
 		}
-		value := at + field(1) + field(2)
-		if v.require(value+field(3) <= p.end, "a value exceeds its page") && field(0)&bucketElement != 0 {
-			v.bucket(value, field(3), depth)
+		if i == 0 {
+			first = key
 		}
+	}
+	return first
+}
+
+func (s *scanner) key(p page, offset, size uint64) []byte {
+	if !s.require(size <= bolt.MaxKeySize && offset+size <= p.end, "a key exceeds its page") {
+		return nil
+	}
+	return s.read(offset, size)
+}
+
+func (s *scanner) add(b *bucket, key []byte, value extent) {
+	s.require(bytes.Compare(b.lastKey, key) < 0, "its keys are out of order")
+	if b.lastKey = key; b == &s.root {
+		s.bucket(string(key), value)
+	} else if _, duplicate := b.values[string(key)]; !duplicate {
+		b.values[string(key)] = value
 	}
 }
 
-func (v *pageVerifier) bucket(offset, size uint64, depth int) {
-	v.require(size >= bucketHeader, "a bucket is malformed")
-	if root := native.Uint64(v.read(offset, bucketHeader)); root != 0 {
-		v.tree(v.page(root), depth+1)
+func (s *scanner) bucket(name string, at extent) {
+	b := &bucket{values: map[string]extent{}, ambiguous: s.buckets[name] != nil}
+	if s.buckets[name] = b; !s.require(at.size >= bucketHeader, "a bucket is malformed") {
 		return
 	}
-	inline := pageAt(v.read(offset+bucketHeader, pageHeader), offset+bucketHeader, size-bucketHeader)
-	v.require(inline.kind == leafPage, "a bucket is malformed")
-	v.tree(inline, max(depth+1, maxDepth-1)) // it cannot contain a bucket
+	if root := native.Uint64(s.read(at.offset, bucketHeader)); root != 0 {
+		s.tree(s.page(root, b), b, 0)
+		return
+	}
+	header := s.read(at.offset+bucketHeader, pageHeader)
+	inline := pageAt(header, at.offset+bucketHeader, at.size-bucketHeader)
+	if s.require(inline.kind == leafPage && native.Uint64(header) == 0, "a bucket is malformed") {
+		s.tree(inline, b, 0)
+	}
 }
 
-func (v *pageVerifier) freeList(p page) {
+func (s *scanner) freeList(p page) {
 	if p.count == longFreeList {
-		p.count, p.from = native.Uint64(v.read(p.from, 8)), p.from+8
+		p.count, p.from = native.Uint64(s.read(p.from, 8)), p.from+8
 	}
-	if v.require(p.kind == freeListPage && p.count <= min((p.end-p.from)/8, uint64(len(v.used))), "the free list is malformed") {
-		for id := range slices.Chunk(v.read(p.from, 8*p.count), 8) {
-			v.claim(native.Uint64(id))
+	if s.require(p.kind == freeListPage && p.count <= (p.end-p.from)/8, "the free list is malformed") {
+		for entry := range slices.Chunk(s.read(p.from, 8*p.count), 8) {
+			if id := native.Uint64(entry); s.claim(id) {
+				s.owners[id] = &s.root
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math/rand"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	bolt "go.etcd.io/bbolt"
@@ -18,7 +19,7 @@ func TestSoundPages(t *testing.T) {
 		f, err := os.Open(path)
 		check(t, err)
 		for range 40 {
-			check(t, verifyPages(f))
+			check(t, scanFile(f).damage)
 			check(t, db.Update(func(tx *bolt.Tx) error {
 				_ = tx.DeleteBucket(logBucket(r.Uint64() % 8)) // may be absent
 				name := logBucket(r.Uint64() % 8)
@@ -29,7 +30,7 @@ func TestSoundPages(t *testing.T) {
 				return err
 			}))
 		}
-		if m := latestMeta(f); m.pageSize != uint64(size) || m.transaction != 41 {
+		if m, both := latestMeta(f); !both || m.pageSize != uint64(size) || m.transaction != 41 {
 			t.Errorf("pages of %d bytes: %+v", size, m)
 		}
 		check(t, f.Close())
@@ -42,7 +43,7 @@ func TestDamagedPages(t *testing.T) {
 	whole := writeDatabase(t, source, []byte(sampleHead), nil)
 	file, err := os.Open(source)
 	check(t, err)
-	m := latestMeta(file)
+	m, _ := latestMeta(file)
 	check(t, file.Close())
 	for name, damage := range map[string]func(root, free []byte){
 		"no buckets":        func(root, _ []byte) { native.PutUint16(root[10:], 0) },
@@ -63,7 +64,7 @@ func TestDamagedPages(t *testing.T) {
 			path := filepath.Join(f.path, slots[0])
 			check(t, os.WriteFile(path, data, 0o600))
 			l, got := f.open()
-			if check(t, l.db.Close()); got != "" || len(f.warnings) != 1 {
+			if check(t, l.db.Close()); (got == sampleImage) != strings.HasPrefix(name, "huge") || got != "" && got != sampleImage || len(f.warnings) != 1 {
 				t.Errorf("recovered %d bytes, warnings %q", len(got), f.warnings)
 			}
 			f.wantKept(path, data)

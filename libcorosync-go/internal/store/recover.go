@@ -2,39 +2,21 @@ package store
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	bolt "go.etcd.io/bbolt"
-	bolterrors "go.etcd.io/bbolt/errors"
 )
 
 // slots are the files of a durable state. There are two because two processes run during a replacement.
 var slots = []string{"state-a.db", "state-b.db"}
 
-// head describes a durable state: an image in chunks, and then batches of records.
-type head struct {
-	// Recency tells which of the two files is later.
-	Recency [2]uint64 `json:"recency"`
-	// Image is the generation of the image, and Chunks its length. Without chunks the state begins empty.
-	Image  uint64 `json:"image"`
-	Chunks uint64 `json:"chunks"`
-	// Batches has the number of batches of each generation, from that of the image on.
-	Batches []uint64 `json:"batches"`
-	// Salt is that of the journal, or 0 without one. Frames is the number of the last frame that the batches include.
-	Salt   uint32 `json:"salt"`
-	Frames uint64 `json:"frames"`
-}
-
-func imageBucket(generation uint64) []byte { return fmt.Appendf(nil, "image-%d", generation) }
-func logBucket(generation uint64) []byte   { return fmt.Appendf(nil, "log-%d", generation) }
-func key(n uint64) []byte                  { return binary.BigEndian.AppendUint64(nil, n) }
+var errMissing = errors.New("the file is missing")
 
 // Target takes a recovered history.
 type Target interface {
@@ -42,139 +24,162 @@ type Target interface {
 	Replay(record []byte) error
 }
 
-// OpenLog locks the latest file that no other process has, and loads it into target. Call [Log.Run] next.
+// OpenLog locks the latest file that no other process has, and loads it into target. If a file is damaged or missing, it
+// sets Damaged in the voting record, and the target may get only a prefix of the history. Call [Log.Run] next.
 func (d *Dir) OpenLog(target Target) (*Log, error) {
-	var logs []*Log
-	for _, name := range slots {
-		l, err := d.openSlot(filepath.Join(d.path, name))
-		if err != nil && !errors.Is(err, bolterrors.ErrTimeout) {
-			for _, l := range logs {
-				_ = l.db.Close()
-			}
-			return nil, fmt.Errorf("%s: %w", filepath.Join(d.path, name), err)
-		}
-		if err == nil {
-			logs = append(logs, l)
-		}
-	}
-	if len(logs) == 0 {
-		return nil, fmt.Errorf("two other processes use the state in %s", d.path)
-	}
-	l := slices.MaxFunc(logs, func(a, b *Log) int { return slices.Compare(a.head.Recency[:], b.head.Recency[:]) })
-	l.recency, l.shared = l.head.Recency, len(logs) < len(slots)
-	err := l.db.View(func(tx *bolt.Tx) error { return l.read(tx, target) })
-	for _, other := range logs {
-		if other != l {
-			if err == nil {
-				err = os.Remove(other.path)
-				_ = os.Remove(journalPath(other.path)) // it may have none, and is void without the database
-			}
-			_ = other.db.Close()
-		}
-	}
-	if err != nil {
-		_ = l.db.Close()
-		return nil, fmt.Errorf("%s: %w", l.path, err)
-	}
-	return l, nil
-}
-
-// openSlot opens a file and verifies all of it, because a target cannot undo half a recovery.
-func (d *Dir) openSlot(path string) (*Log, error) {
-	db, err := openDatabase(path, time.Nanosecond)
-	l := newLog(path, db)
+	d.logFailed.Store(false)
+	var l *Log
+	found, shared, err := d.openSlots()
 	if err == nil {
-		err = guard(func() error {
-			return db.View(func(tx *bolt.Tx) error {
-				if err := getHead(tx, &l.head); err != nil {
-					return err
-				}
-				if len(l.head.Batches) == 0 {
-					return fmt.Errorf("%w: its head lists no generation", errDamaged)
-				}
-				if err := l.readJournal(); err != nil {
-					return err
-				}
-				return l.read(tx, verifier{})
-			})
-		})
-		if err != nil {
-			_ = db.Close()
+		l, err = d.recover(found, target)
+	}
+	for _, s := range found {
+		if l == nil || s.file != l.file {
+			s.close()
 		}
 	}
 	if errors.Is(err, errDamaged) {
-		if err = d.discard(path, err, "the state is fetched from another node"); err == nil {
-			return d.openSlot(path)
-		}
+		err = errors.Join(err, d.markDamaged())
 	}
-	return l, err
+	if err != nil {
+		return nil, err
+	}
+	l.shared = shared
+	return l, nil
 }
 
-func (l *Log) readJournal() error {
-	if l.head.Salt == 0 {
+// openSlots returns the slots that no other process has. It creates one if there is none.
+func (d *Dir) openSlots() (found []*slot, shared bool, _ error) {
+	var unused []string
+	for _, name := range slots {
+		path := filepath.Join(d.path, name)
+		if !exists(path) && !exists(journalPath(path)) {
+			unused = append(unused, path)
+			continue
+		}
+		switch s, err := d.openSlot(path); {
+		case err == nil:
+			found = append(found, s)
+		case errors.Is(err, errLocked):
+			shared = true
+		default:
+			return found, shared, fmt.Errorf("%s: %w", path, err)
+		}
+	}
+	if len(found) > 0 {
+		return found, shared, nil
+	}
+	if len(unused) == 0 {
+		return nil, shared, fmt.Errorf("two other processes use the state in %s", d.path)
+	}
+	s, err := d.createSlot(unused[0], shared)
+	if err != nil {
+		return nil, shared, fmt.Errorf("%s: %w", unused[0], err)
+	}
+	return []*slot{s}, shared, nil
+}
+
+func (d *Dir) createSlot(path string, shared bool) (*slot, error) {
+	r, err := d.readRecordFile()
+	if lost := r.hasLog && !shared; err == nil && !lost {
+		_, err = replacement{path: path, fill: leaveEmpty}.run()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return d.openSlot(path)
+}
+
+// openSlot returns an intact slot. It salvages one that is damaged or missing.
+func (d *Dir) openSlot(path string) (*slot, error) {
+	s, err := readSlot(path)
+	if errors.Is(err, errDamaged) && s.file != nil || errors.Is(err, errMissing) {
+		if err = d.salvage(s, err); err == nil {
+			s.close()
+			s, err = readSlot(path)
+		}
+	}
+	if err != nil {
+		s.close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// readSlot returns a slot even with an error.
+func readSlot(path string) (*slot, error) {
+	f, err := openLocked(path, 0, 0)
+	s := newSlot(path, f)
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, errMissing
+	}
+	if err != nil {
+		return s, err
+	}
+	return s, s.verify(scanFile(f))
+}
+
+// salvage replaces a slot by its verified prefix. The record comes first, because the result looks intact.
+func (d *Dir) salvage(s *slot, cause error) error {
+	if err := d.markDamaged(); err != nil {
+		return errors.Join(cause, err)
+	}
+	return d.repair(replacement{s.path, s.file != nil, s.copyTo}, cause,
+		"This copy counts as incomplete until the node has caught up with a primary")
+}
+
+// recover loads the latest slot. The other one stays while there is damage, because it may have what the latest has lost.
+func (d *Dir) recover(found []*slot, target Target) (*Log, error) {
+	var damaged bool
+	err := d.withRecord(func(r *recordFile) bool {
+		damaged = r.record.Damaged
+		return raise(&r.hasLog)
+	})
+	if err != nil {
+		return nil, err
+	}
+	latest := slices.MaxFunc(found, func(a, b *slot) int { return slices.Compare(a.rank(), b.rank()) })
+	err = errors.Join(d.keepTornFrame(latest), latest.load(target))
+	for _, s := range found {
+		if err == nil && s != latest && !damaged {
+			err = s.remove()
+		}
+	}
+	var db *bolt.DB
+	if err == nil {
+		db, err = openDatabase(latest.file)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", latest.path, err)
+	}
+	return newLog(d, latest, db), nil
+}
+
+// rank orders slots by recency. An empty one loses a tie.
+func (s *slot) rank() []uint64 {
+	return []uint64{s.head.Recency[0], s.head.Recency[1], uint64(min(1, s.imageBytes+s.logBytes+len(s.frames)))}
+}
+
+// remove deletes a slot in steps of which none looks like damage.
+func (s *slot) remove() error {
+	return withDatabase(s.file, func(db *bolt.DB) error {
+		if err := writeHead(db, emptyHead()); err != nil {
+			return err
+		}
+		if err := removeJournal(s.path); err != nil {
+			return err
+		}
+		return os.Remove(s.path)
+	})
+}
+
+func (d *Dir) keepTornFrame(s *slot) error {
+	if s.journal.torn == nil {
 		return nil
 	}
-	l.journal.salt, l.journal.sequence = l.head.Salt, l.head.Frames
-	frames, err := l.journal.read(l.path)
-	for _, f := range frames {
-		l.remember(f)
+	path, err := d.save("torn", "frame", bytes.NewReader(s.journal.torn))
+	if s.journal.torn = nil; err == nil {
+		d.warn("%s: the last write is incomplete, as after a power cut. It is saved in %s", journalPath(s.path), filepath.Base(path))
 	}
 	return err
-}
-
-type verifier struct{}
-
-func (verifier) Restore(io.Reader) error { return nil }
-func (verifier) Replay([]byte) error     { return nil }
-
-// read gives the image and the records to target.
-func (l *Log) read(tx *bolt.Tx, target Target) error {
-	l.imageBytes, l.logBytes = 0, 0
-	var image []io.Reader
-	for i := range l.head.Chunks {
-		chunk, err := get(tx, imageBucket(l.head.Image), key(i))
-		if err != nil {
-			return err
-		}
-		image, l.imageBytes = append(image, &mapped{chunk: chunk}), l.imageBytes+len(chunk)
-		release(chunk)
-	}
-	if len(image) > 0 {
-		if err := target.Restore(io.MultiReader(image...)); err != nil {
-			return err
-		}
-	}
-	for i, count := range l.head.Batches {
-		for n := range count {
-			batch, err := get(tx, logBucket(l.head.Image+uint64(i)), key(n))
-			if err == nil {
-				err = replay(batch, target)
-			}
-			if err != nil {
-				return err
-			}
-			l.logBytes += len(batch)
-			release(batch)
-		}
-	}
-	for _, batch := range l.journaled {
-		if err := replay(batch, target); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func replay(batch []byte, target Target) error {
-	for len(batch) > 0 {
-		size, n := binary.Uvarint(batch)
-		if n <= 0 || size > uint64(len(batch)-n) {
-			return fmt.Errorf("%w: a batch is malformed", errDamaged)
-		}
-		if err := target.Replay(bytes.Clone(batch[n:][:size])); err != nil {
-			return err
-		}
-		batch = batch[n:][size:]
-	}
-	return nil
 }

@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"compress/gzip"
-	"context"
 	"encoding/binary"
 	"errors"
 	"flag"
@@ -67,20 +66,23 @@ func (f *fixture) open() (*Log, string) {
 	return l, h.String()
 }
 
-// run lets a log make so many rounds of commits, or with 0 all of them, and closes it.
-func (f *fixture) run(l *Log, rounds int) {
+// step makes one round of commits.
+func (f *fixture) step(l *Log) {
 	f.t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	l.signal()
-	check(f.t, l.Run(ctx, func(calls uint64) {
+	check(f.t, l.step(func(calls uint64) {
 		if calls != l.calls {
 			f.t.Errorf("%d of %d calls are stored", calls, l.calls)
 		}
-		if rounds--; rounds == 0 || l.pending == nil {
-			cancel()
-		}
 	}))
+}
+
+// run lets a log make so many rounds of commits, or with 0 all of them, and then crash.
+func (f *fixture) run(l *Log, rounds int) {
+	f.t.Helper()
+	for f.step(l); rounds != 1 && l.pending != nil; rounds-- {
+		f.step(l)
+	}
+	l.close()
 }
 
 // A crash after any commit leaves all stored records, whether or not an image was being written.
@@ -111,66 +113,20 @@ func TestCrashes(t *testing.T) {
 	}
 }
 
-// A damaged file yields the whole history or none, with a warning. Damage to the newest meta page looks like a commit
-// that never completed, so the last commit here is one that changes nothing of the history.
-func TestDamage(t *testing.T) {
-	f := newFixture(t)
-	l, _ := f.open()
-	want := strings.Repeat("image", 3000)
-	l.Reset(strings.NewReader(want))
-	for i := range 40 {
-		l.Append(fmt.Appendf(nil, "%200d", i))
-		want += fmt.Sprintf("%200d", i)
-	}
-	f.run(l, 0)
-	l, _ = f.open()
-	l.SetRecency(1, 1)
-	f.run(l, 0)
-	whole, err := os.ReadFile(l.path)
-	check(t, err)
-	used := len(bytes.TrimRight(whole, "\x00"))
-	r, noticed := rand.New(rand.NewSource(1)), 0
-	for i := range 120 {
-		damaged := bytes.Clone(whole)
-		switch at := r.Intn(used); i % 4 {
-		case 0:
-			damaged = damaged[:1+at]
-		case 1:
-			clear(damaged[at&^4095:][:4096])
-		case 2:
-			damaged[at&^4095+r.Intn(48)] ^= 1 << r.Intn(8) // in a page header
-		default:
-			damaged[at] ^= 0xff
-		}
-		g := newFixture(t)
-		check(t, os.WriteFile(filepath.Join(g.path, slots[0]), damaged, 0o600))
-		check(t, os.Link(journalPath(l.path), journalPath(filepath.Join(g.path, slots[0]))))
-		l, got := g.open()
-		check(t, l.db.Close())
-		if got != want && (got != "" || len(g.warnings) != 1 || !strings.Contains(g.warnings[0], "state-a.db: the file is damaged")) {
-			t.Fatalf("case %d: recovered %d of %d bytes, warnings %q", i, len(got), len(want), g.warnings)
-		}
-		noticed += len(g.warnings)
-	}
-	if noticed == 0 {
-		t.Error("no damage has hit the data")
-	}
-}
-
-// commit stores records one at a time, in one run of the log.
+// commit stores records one at a time. Then the log crashes.
 func (f *fixture) commit(l *Log, records ...string) {
 	f.t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	l.signal()
-	check(f.t, l.Run(ctx, func(uint64) {
-		if len(records) == 0 {
-			cancel()
-			return
-		}
-		l.Append([]byte(records[0]))
-		records = records[1:]
-	}))
+	f.append(l, records...)
+	l.close()
+}
+
+func (f *fixture) append(l *Log, records ...string) {
+	f.t.Helper()
+	f.step(l)
+	for _, record := range records {
+		l.Append([]byte(record))
+		f.step(l)
+	}
 }
 
 func TestJournal(t *testing.T) {
@@ -193,23 +149,6 @@ func TestJournal(t *testing.T) {
 	}
 }
 
-// A torn last frame is a commit that never completed. Any other missing frame is damage.
-func TestJournalDamage(t *testing.T) {
-	for frame, want := range []string{"", "", "abc"} {
-		f := newFixture(t)
-		l, _ := f.open()
-		f.commit(l, "a", "b", "c", "d") // the first one goes to the database
-		data, err := os.ReadFile(journalPath(l.path))
-		check(t, err)
-		data[frame*blockSize+frameHeader]++
-		check(t, os.WriteFile(journalPath(l.path), data, 0o600))
-		l, got := f.open()
-		if check(t, l.db.Close()); got != want || (len(f.warnings) == 1) != (want == "") {
-			t.Errorf("frame %d: recovered %q, warnings %q", frame, got, f.warnings)
-		}
-	}
-}
-
 func TestOversizedJournalIsKept(t *testing.T) {
 	const size = 16 << 30
 	f := newFixture(t)
@@ -228,6 +167,9 @@ func TestTwoProcesses(t *testing.T) {
 	f := newFixture(t)
 	old, _ := f.open()
 	next, _ := f.open()
+	if old.Shared() || !next.Shared() {
+		t.Errorf("shared: %v and %v", old.Shared(), next.Shared())
+	}
 	if _, err := f.OpenLog(&text{}); err == nil || !strings.Contains(err.Error(), "two other processes") {
 		t.Errorf("a third process: %v", err)
 	}
@@ -275,7 +217,7 @@ func TestRecord(t *testing.T) {
 	check(t, f.WriteRecord(replica.Record{Last: sample.Last})) // by a process that lags
 	f.wantRecord(sample)
 	check(t, os.WriteFile(filepath.Join(f.path, "record.db"), bytes.Repeat([]byte("x"), 1<<15), 0o600))
-	if f.wantRecord(replica.Record{}); len(f.warnings) != 1 {
+	if f.wantRecord(replica.Record{Damaged: true}); len(f.warnings) != 1 {
 		t.Errorf("warnings %q", f.warnings)
 	}
 }
