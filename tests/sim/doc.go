@@ -35,6 +35,17 @@
 // In a third family ([NewAdministeredPlan]) the configuration changes: links, keys, the
 // list of nodes. Nodes that are cut off or down do not hear of it.
 //
+// # Replicated services
+//
+// In the plans of [NewServicePlan] the clients are the processes of a replicated service, with the real cores of packages
+// member and fencecore. docs/testing.md lists the faults and the properties. The files service_*.go have:
+//
+//	plan, scenario, run                   what a seed decides, and the phases of a run
+//	node, process, host, link, storage    what the supervisor and component.Server do
+//	disk, fencer, arbiter                 the disk, the power switch and the quorum device
+//	faults, tamper, blackout, admin       the faults, which a trigger can defer
+//	state, ledger, locks, expect          the workload and the checkers
+//
 // # Peers of other kinds
 //
 // Nodes in Plan.Foreign write control frames and the outer header of recovered

@@ -205,14 +205,8 @@ func runMutant(seed uint64, m *Mutant, change func(*Plan)) (property string) {
 	if change != nil {
 		change(&p)
 	}
-	c := New(seed, p, Options{LogLevel: -1, Mutant: m})
-	c.Start()
-	c.Clients()
-	c.Trouble()
-	c.run(c.Plan.Trouble)
-	c.Heal()
-	c.Settle()
-	for _, v := range c.Judge().Violations {
+	p.Seed = seed
+	for _, v := range RunPlan(p, Options{LogLevel: -1, Mutant: m}).Violations {
 		return v.Property
 	}
 	return ""

@@ -24,7 +24,7 @@ import (
 // that is active, and the environment of the process says which one that is.
 type codeMutant struct {
 	name string
-	// file is where the edits are, below daemon/.
+	// file is where the edits are, relative to daemon/.
 	file  string
 	edits []edit
 	// also are the parts of it in other files.
@@ -308,5 +308,5 @@ func TestCodeMutants(t *testing.T) {
 }
 
 func codeMutants() []codeMutant {
-	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants, safeMutants)
+	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants, safeMutants, replicationMutants)
 }

@@ -41,6 +41,11 @@ func (n *serviceNode) changeRelease(f *Fault) func() {
 	return n.stop(f)
 }
 
+func (n *serviceNode) enableDurability(f *Fault) func() {
+	n.durable = true
+	return n.replaceService(f)
+}
+
 func (n *serviceNode) force(*Fault) func() {
 	if p := n.data.current(); p != nil {
 		p.input(func() {

@@ -12,8 +12,10 @@ func serviceKinds() (list []kind) {
 		do   func(*serviceNode, *Fault) func()
 	}{
 		{"power cut", (*draw).sometimesAll, (*serviceNode).cutPower},
+		{"blackout", (*draw).blackout, (*serviceNode).blackout},
 		{"stop node", (*draw).sometimesAll, (*serviceNode).stop},
 		{"start node", nil, (*serviceNode).startNode},
+		{"split", (*draw).groups, (*serviceNode).split},
 		{"lossy partition", (*draw).groups, (*serviceNode).lossyPartition},
 		{"kill service", (*draw).sometimesAll, (*serviceNode).killService},
 		{"pause service", nil, (*serviceNode).pauseService},
@@ -22,16 +24,18 @@ func serviceKinds() (list []kind) {
 		{"replace service", nil, (*serviceNode).replaceService},
 		{"unload service", nil, (*serviceNode).unload},
 		{"change release", (*draw).tampering, (*serviceNode).changeRelease},
+		{"enable durability", (*draw).sometimesAll, (*serviceNode).enableDurability},
 		{"kill fencer", nil, (*serviceNode).killFencer},
 		{"switch fails", nil, (*serviceNode).failSwitch},
 		{"set clock back", (*draw).sometimesAll, (*serviceNode).setClockBack},
 		{"slow flush", (*draw).delay, (*serviceNode).slowFlush},
-		{"hung disk", nil, (*serviceNode).hangDisk},
+		{"hung disk", (*draw).sometimesAll, (*serviceNode).hangDisk},
 		{"write errors", nil, (*serviceNode).failWrites},
 		{"damage log", (*draw).tampering, tampering((*serviceNode).damageLog)},
 		{"damage record", (*draw).tampering, tampering((*serviceNode).damageRecord)},
 		{"lose tail", (*draw).tampering, tampering((*serviceNode).loseTail)},
 		{"wipe disk", (*draw).tampering, tampering((*serviceNode).wipe)},
+		{"new host", nil, (*serviceNode).replaceHost},
 		{"older copy", (*draw).tampering, (*serviceNode).restoreLater},
 		{"copy of peer", (*draw).tampering, tampering((*serviceNode).copyPeer)},
 		{"foreign copy", (*draw).tampering, tampering((*serviceNode).copyForeign)},
@@ -43,16 +47,22 @@ func serviceKinds() (list []kind) {
 		{"expect lease", nil, (*serviceNode).expectLease},
 		{"expect catch up", nil, (*serviceNode).expectCatchUp},
 	} {
-		list = append(list, kind{name: k.name, draw: k.draw, do: onServiceNodes(k.do)})
+		list = append(list, kind{name: k.name, draw: withTrigger(k.draw), do: onServiceNodes(k.do)})
 	}
 	return list
 }
 
 // onServiceNodes applies a fault to its node. With All it hits all nodes at once, and ends on each at another time.
+// With Count it waits for a trigger.
 func onServiceNodes(do func(*serviceNode, *Fault) func()) func(*Cluster, *host, *Fault) func() {
 	return func(c *Cluster, h *host, f *Fault) func() {
 		if c.services == nil {
 			c.violate("plan", "%s needs a service", f.Kind)
+			return nil
+		}
+		if f.Count > 0 {
+			n := c.services.nodes[h.id-1]
+			n.triggers = append(n.triggers, &trigger{fault: *f})
 			return nil
 		}
 		if !f.All {
@@ -81,6 +91,9 @@ func (n *serviceNode) cutPower(*Fault) func() {
 	n.powerOff()
 	return n.reboot
 }
+
+// split is a partition that can have a trigger.
+func (n *serviceNode) split(f *Fault) func() { return n.s.partition(nil, f) }
 
 // lossyPartition begins with packet loss, so that the transitional configurations deliver different messages.
 func (n *serviceNode) lossyPartition(f *Fault) func() {

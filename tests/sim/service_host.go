@@ -34,7 +34,12 @@ func (p *process) propose(change []byte) {
 }
 
 func (p *process) Answer(c replica.Client, number uint64, answer []byte) {
-	if c.Number != p.client || number == 0 {
+	if c.Number != p.client {
+		return
+	}
+	if number == 0 {
+		p.s.reach(p.node.host, "owner adopted")
+		p.adopted()
 		return
 	}
 	proposed, ok := p.pending[number]

@@ -22,9 +22,10 @@ type ledger struct {
 	diverges bool
 	forked   bool
 	warned   bool // that the service continues with a state that may be old
-	// tampered has the nodes whose directories faults have changed, and erased those that were left without a trace of the state.
-	tampered, erased []*serviceNode
-	planted          bool // a directory of another cluster
+	// tampered has the nodes whose directories faults have changed.
+	tampered []*serviceNode
+	erased   bool // no directory had a trace of the state at some time
+	planted  bool // a directory of another cluster
 }
 
 // acknowledgement is a write, and the state that it has produced.
@@ -72,7 +73,7 @@ func (l *ledger) checkFork(p *process, a acknowledgement) {
 		s.violate("exact", "%v has %v, which contradicts %v", p.node, a.events, l.tip.events)
 	case !l.surviving(missing).empty():
 		s.violate("lost", "%v serves without the acknowledged writes %v", p.node, l.surviving(missing))
-	case s.plan.State == stateDurable && !l.warned && l.count(l.erased) < len(s.loaded()):
+	case s.plan.State == stateDurable && !l.warned && !l.erased:
 		s.violate("unreported", "%v takes missing or damaged state for complete: it lacks the writes %v", p.node, missing)
 	}
 }
@@ -80,11 +81,6 @@ func (l *ledger) checkFork(p *process, a acknowledgement) {
 // surviving returns those of the writes that faults have not destroyed.
 func (l *ledger) surviving(writes writeSet) writeSet {
 	return writes.minus(l.destroyed.minus(l.copies()))
-}
-
-// count returns how many loaded nodes are in a list.
-func (l *ledger) count(list []*serviceNode) int {
-	return len(slices.DeleteFunc(l.s.loaded(), func(n *serviceNode) bool { return !slices.Contains(list, n) }))
 }
 
 // checkFirstRead examines a process that has begun to serve.
@@ -127,7 +123,7 @@ func (l *ledger) lostBy(action func()) writeSet {
 // exit accounts for the end of a process. That alone must not cost a durable service anything.
 func (l *ledger) exit(p *process, kill func()) {
 	lost := l.lostBy(kill)
-	if p.file != nil {
+	if l.s.plan.State == stateDurable {
 		lost = lost.intersect(l.exposed)
 	}
 	l.destroyed = l.destroyed.union(lost)
@@ -138,10 +134,9 @@ func (l *ledger) tamper(n *serviceNode, change func()) {
 	l.exposed = l.exposed.union(n.dir.logs[0].writes()).union(n.dir.logs[1].writes())
 	l.destroyed = l.destroyed.union(l.lostBy(change))
 	l.tampered = append(l.tampered, n)
-	if n.dir.blank() {
-		l.erased = append(l.erased, n)
-	}
-	if l.planted && 2*l.count(l.tampered) >= len(l.s.loaded()) {
+	l.erased = l.erased || !slices.ContainsFunc(l.s.nodes, func(o *serviceNode) bool { return o.dir.record.Last.Number > 0 || o.dir.record.Damaged })
+	healthy := slices.DeleteFunc(l.s.loaded(), func(o *serviceNode) bool { return slices.Contains(l.tampered, o) })
+	if l.planted && 2*len(healthy) <= len(l.s.loaded()) {
 		l.mayDiverge("foreign copy, no healthy majority")
 	}
 }
@@ -167,7 +162,9 @@ func (l *ledger) checkWait() {
 		r, file := n.dir.record, n.data.current().file
 		return !slices.Contains(l.tampered, n) && r.Last.Number == max(l.lastSession, 1) && file != nil && l.current().minus(file.writes()).empty()
 	}
-	if len(l.tampered) == 0 && !l.diverges || !l.planted && slices.ContainsFunc(s.loaded(), intact) {
+	// A state that is being made durable can be lost before it has reached a disk.
+	converting := s.faults["enable durability"] > 0
+	if len(l.tampered) == 0 && !l.diverges && !converting || !l.planted && slices.ContainsFunc(s.loaded(), intact) {
 		s.violate("wait", "the service waits, although the latest state is intact: %s", s.describe())
 	}
 }

@@ -96,6 +96,9 @@ func (p *process) quorumEvent(h ipcmsg.ResponseHeader, msg []byte) {
 }
 
 func (p *process) groupEvent(h ipcmsg.ResponseHeader, msg []byte) {
+	if p.state != nil {
+		p.node.advanceTriggers(h.ID)
+	}
 	switch h.ID {
 	case ipcmsg.CPGEventDeliver:
 		p.deliver(must(ipcmsg.ParseCPGDeliverEvent(msg)))

@@ -8,8 +8,14 @@ import (
 	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 )
 
-// reactionTime is how long an owner continues after it has lost a lock. The rest of the grace period covers the drift.
-const reactionTime = servicecore.LeaseGrace - 150*time.Millisecond
+// reactionTime returns how long an owner continues after it has lost a lock. The rest of the grace period covers the drift.
+// Protocol 2 grants no grace period after all processes have restarted.
+func (c *lockClient) reactionTime() time.Duration {
+	if c.p.s.plan.Mixed {
+		return 0
+	}
+	return servicecore.LeaseGrace - 150*time.Millisecond
+}
 
 // lockClient takes one lock at a time. It combines the lock service's host with the deadline of the client library.
 type lockClient struct {
@@ -72,10 +78,19 @@ func (c *lockClient) poll() {
 	g, now := c.grant, c.p.Now()
 	remaining, limited := c.p.core.Lease()
 	g.deadline = hostio.LeaseNext(g.deadline, now, remaining, limited)
-	g.until, c.pollAt = g.node.instant(g.deadline).Add(reactionTime), now+min(remaining/4, time.Second)
+	g.until, c.pollAt = g.node.instant(g.deadline).Add(c.reactionTime()), now+min(remaining/4, time.Second)
 }
 
-func (c *lockClient) disconnected() { c.end(reactionTime) }
+// moveTo passes the connection of an owner to another process.
+func (c *lockClient) moveTo(next *process) {
+	client := c.p.client
+	next.client, next.app = client, &lockClient{p: next, grant: c.grant, notified: true}
+	next.input(func() { next.machine.Adopt(client) })
+	c.grant, c.notified = nil, false
+	c.p.newClient()
+}
+
+func (c *lockClient) disconnected() { c.end(c.reactionTime()) }
 
 func (c *lockClient) end(after time.Duration) {
 	if c.notified {

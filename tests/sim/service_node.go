@@ -19,12 +19,14 @@ type serviceNode struct {
 	data, fencer unit
 	drive        drive
 	dir          *directory
+	durable      bool // the setting for the next process
 	oldRelease   bool
 	stopping     bool // the daemon exits once the services have
 
 	clockRate  float64
 	wallOffset time.Duration
 
+	triggers []*trigger
 	daemonView
 	arbiter *arbiterClient
 
@@ -59,6 +61,7 @@ func newServiceNode(s *services, h *host) *serviceNode {
 		host: h, s: s, dir: &directory{}, oldRelease: slices.Contains(s.Plan.OldRelease, int(h.id)),
 		data:      unit{group: "data", unloaded: slices.Contains(s.Plan.Unloaded, int(h.id))},
 		fencer:    unit{group: "fence", unloaded: !s.plan.Fencing},
+		durable:   s.plan.State == stateDurable,
 		clockRate: 1 + s.plan.Drift*(2*s.rnd.Float64()-1),
 	}
 }
@@ -102,6 +105,7 @@ func (n *serviceNode) superviseUnit(u *unit) {
 	for i, p := range slices.Backward(u.processes) {
 		switch replaced := i+1 < len(u.processes) && u.processes[i+1].core.Ready(); {
 		case p.paused && n.s.since(p.pausedAt) > watchdogTimeout:
+			n.s.reached["watchdog expired"]++
 			p.exit("watchdog")
 		case p.retiring:
 		case u.unloaded || n.stopping:

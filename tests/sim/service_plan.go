@@ -25,6 +25,8 @@ type ServicePlan struct {
 	Arbiter time.Duration
 	// Unformed lets the faults begin before the service has first served.
 	Unformed bool
+	// Triggered is the share of the drawn faults that wait for a round.
+	Triggered float64
 	// Mixed says that the old release takes part. The checks then leave out what only protocol 3 guarantees of a state.
 	Mixed bool
 	// WithoutSafe is the number of nodes, from 1 on, whose daemon does not report safe messages to a durable service, as upstream.
@@ -91,8 +93,8 @@ func (d *draw) swarm(weight float64, names ...string) {
 func (d *draw) overlappingFaults() {
 	p, s := d.p, &d.p.Service
 	p.Trouble = between(d.Rand, 3*time.Second, 15*time.Second)
-	p.FaultEvery = p.Trouble / time.Duration(pick(d.Rand, 3, 6, 12, 24))
-	p.FaultFor = between(d.Rand, 300*time.Millisecond, 5*time.Second)
+	p.FaultEvery = p.Trouble / time.Duration(pick(d.Rand, 4, 8, 16, 32))
+	p.FaultFor = between(d.Rand, p.FaultEvery/2, 6*p.FaultEvery)
 	if s.State == stateLeases { // faults must outlast a lease
 		p.Trouble, p.FaultEvery, p.FaultFor = p.Trouble+5*time.Second, 2*p.FaultEvery, 2*p.FaultFor
 	}
@@ -106,9 +108,10 @@ func (d *draw) overlappingFaults() {
 	if s.State == stateDurable && d.oneIn(8) {
 		s.WithoutSafe = 1 + d.IntN(p.Nodes)
 	}
+	s.Triggered = pick(d.Rand, 0, 0.3, 0.6)
 	d.arbitration()
 	p.Faults = map[string]float64{"power cut": 0.5}
-	d.swarm(1.5, "partition", "lossy partition", "power cut", "stop node", "kill service", "slow flush", "hung disk")
+	d.swarm(1.5, "split", "lossy partition", "power cut", "blackout", "stop node", "kill service", "slow flush", "hung disk")
 	d.swarm(0.5, "rough network", "partition at frame", "crash at output", "pause", "freeze node", "pause service", "unkillable service",
 		"replace service", "unload service", "write errors", "set clock back")
 	if s.Fencing {
@@ -120,6 +123,9 @@ func (d *draw) overlappingFaults() {
 	}
 	if p.Nodes > 1 && d.oneIn(6) {
 		p.Unloaded = d.someNodes(1 + d.IntN(p.Nodes/2))
+	}
+	if s.State == stateMemory && d.oneIn(4) {
+		p.Faults["enable durability"] = 3
 	}
 	d.storageFaults()
 	d.administration()
@@ -139,7 +145,7 @@ func (d *draw) arbitration() {
 func (d *draw) storageFaults() {
 	durable := d.p.Service.State == stateDurable
 	if d.oneIn(2) {
-		if d.swarm(1, "damage record", "wipe disk", "copy of peer"); durable {
+		if d.swarm(1, "damage record", "wipe disk", "new host", "copy of peer"); durable {
 			d.swarm(2, "damage log")
 		}
 	}

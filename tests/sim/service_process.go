@@ -12,6 +12,9 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
+// moveTimeout bounds the move of a client to another process.
+const moveTimeout = 5 * time.Second
+
 // application is what uses a process: a writer, a lock client or the fencer. Its methods run in the process.
 type application interface {
 	// step runs periodically once the process is ready.
@@ -41,10 +44,12 @@ type process struct {
 	pending         map[uint64]clock.Instant // when each unanswered change was proposed
 	confirmed       clock.Instant            // when the last answered one was
 	required        writeSet                 // acknowledged before the start
+	adopted         func()                   // called when all members know that the client has moved here
 	awaitedRing     uint64                   // for fencing
 
 	oldRelease, served, retiring bool
 	paused, unkillable           bool
+	moving, loaded               bool // it is catching up, and has needed a snapshot
 	pausedAt                     clock.Instant
 	logged                       string // the last status
 }
@@ -119,7 +124,7 @@ func (p *process) status() string {
 }
 
 func (p *process) step() {
-	if p.core.Ready() && !p.retiring {
+	if p.core.Ready() && !p.retiring && (p == p.unit.current() || p.unit.current().retiring) {
 		p.app.step()
 	}
 	mean := p.s.Plan.ClientStep
@@ -132,6 +137,7 @@ func (p *process) turnEnd() {
 	}
 	p.machine.Proceed()
 	p.noteRecency()
+	p.countPaths()
 	if p.s.opt.Log != nil && p.logged != p.status() {
 		p.logged = p.status()
 		p.log("status", "%s", p.logged)
@@ -141,6 +147,19 @@ func (p *process) turnEnd() {
 	} else if p.state != nil && !p.served && p.machine.Serving() {
 		p.served = true
 		p.s.ledger.checkFirstRead(p)
+	}
+}
+
+func (p *process) countPaths() {
+	if p.state == nil {
+		return
+	}
+	moving := p.machine.Phase() == replica.Moving
+	if p.moving && p.machine.Serving() && !p.loaded {
+		p.s.reached["caught up without a snapshot"]++
+	}
+	if p.moving, p.loaded = moving, p.loaded && moving; p.core.Stalled() {
+		p.s.reached["disk stalled"]++
 	}
 }
 
@@ -182,10 +201,18 @@ func (p *process) resume() {
 	}
 }
 
-// yieldTo completes a live replacement.
+// yieldTo completes a live replacement. The owner of a lock moves to the next process.
 func (p *process) yieldTo(next *process) {
 	p.s.reach(p.node.host, "live replacement")
-	p.retire(false)
+	owner, _ := p.app.(*lockClient)
+	if owner == nil || !owner.notified || len(p.pending) > 0 || p.loop.Paused() || next.loop.Paused() {
+		p.retire(false)
+		return
+	}
+	p.retiring = true
+	owner.moveTo(next)
+	next.adopted = func() { p.retire(false) }
+	p.loop.After(moveTimeout, next.adopted)
 }
 
 // retire is an orderly stop.

@@ -28,8 +28,9 @@ type services struct {
 	name  string // of the cluster
 	nodes []*serviceNode
 
-	ledger ledger
-	locks  lockChecker
+	digests map[uint64]uint64 // of the state that each event has produced
+	ledger  ledger
+	locks   lockChecker
 	// foreign is set in a run that only produces the directories of another cluster. donor is such a run.
 	foreign bool
 	donor   *services
@@ -41,7 +42,7 @@ type services struct {
 
 func newServices(plan Plan, opt Options) *services {
 	c := New(plan.Seed, plan, opt)
-	s := &services{Cluster: c, plan: plan.Service, name: "sim", reached: map[string]int{}}
+	s := &services{Cluster: c, plan: plan.Service, name: "sim", digests: map[uint64]uint64{}, reached: map[string]int{}}
 	c.services, s.ledger.s, s.locks.s = s, s, s
 	for _, h := range c.hosts {
 		s.nodes = append(s.nodes, newServiceNode(s, h))

@@ -70,15 +70,24 @@ func (s *recordingState) record(by replica.Client, change []byte) {
 			inputs = append(inputs, uint64(id))
 		}
 	}
-	digest := s.events.digest()
 	tag, argument := decodeChange(change)
-	for _, v := range append(inputs, uint64(argument)) {
-		digest = (digest ^ digest>>29 ^ v) * 0x100000001b3
+	event := hashOf(append(inputs, uint64(argument))...)
+	digest := hashOf(s.events.digest(), event)
+	if first, known := p.s.digests[event]; known && first != digest && !p.s.plan.Mixed {
+		p.s.violate("exact", "%v applies the event with token %x to another state than before: %v", p.node, p.machine.Token(), s.events)
 	}
+	p.s.digests[event] = digest
 	s.events = binary.BigEndian.AppendUint64(append(s.events, change...), digest)
 	if p.s.opt.LogLevel >= 0 {
 		p.log("apply", "%s %d as event %d, inputs %x", tag, argument, len(s.events)/eventSize, inputs)
 	}
+}
+
+func hashOf(values ...uint64) (h uint64) {
+	for _, v := range values {
+		h = (h ^ h>>29 ^ v) * 0x9e3779b97f4a7c15
+	}
+	return h
 }
 
 // Change returns the change, or nil if it has no effect.
@@ -124,6 +133,7 @@ func (s *recordingState) Load(saved []byte) error {
 	}
 	s.events, s.writes = bytes.Clone(saved[n:]), writesIn(saved[n:])
 	if s.p.log("load", "%v", s.events); s.p.group != nil {
+		s.p.loaded = true
 		s.p.s.reach(s.p.node.host, "snapshot transferred")
 	}
 	return nil

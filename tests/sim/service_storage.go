@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"slices"
 
@@ -28,7 +29,7 @@ func (p *process) openStorage(config *servicecore.Config, dir *directory, d *dri
 	} else {
 		config.Store = p
 	}
-	if p.state != nil && p.s.plan.State == stateDurable {
+	if p.state != nil && p.node.durable {
 		p.openLog()
 		config.Log = p
 	}
@@ -38,7 +39,7 @@ func (p *process) openStorage(config *servicecore.Config, dir *directory, d *dri
 func (p *process) openLog() {
 	own, other := &p.dir.logs[0], &p.dir.logs[1]
 	running := p.unit.current()
-	p.partial = running != nil
+	p.partial = running != nil && running.file != nil
 	if p.partial && running.file == own || !p.partial && slices.Compare(own.recency[:], other.recency[:]) < 0 {
 		own, other = other, own
 	}
@@ -137,7 +138,8 @@ func (p *process) Load() { p.store(func() {}) }
 
 func (p *process) Save(r replica.Record) {
 	p.store(func() {
-		if len(p.unit.processes) == 1 || r.Highest() >= p.dir.record.Highest() {
+		stored := p.dir.record
+		if cmp.Or(cmp.Compare(r.Highest(), stored.Highest()), cmp.Compare(r.Last.Number, stored.Last.Number)) >= 0 {
 			p.putRecord(r)
 		}
 	})

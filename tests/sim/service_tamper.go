@@ -47,6 +47,17 @@ func (n *serviceNode) loseTail(f *Fault) {
 
 func (n *serviceNode) wipe(*Fault) { n.dir = &directory{} }
 
+// replaceHost also loses the daemon's ring ID, provided that no ring still has the old host.
+func (n *serviceNode) replaceHost(f *Fault) func() {
+	tampering((*serviceNode).wipe)(n, f)
+	return func() {
+		if !n.up() && !slices.ContainsFunc(n.s.nodes, func(o *serviceNode) bool { return o.up() && slices.Contains(o.ringNodes, uint32(n.id)) }) {
+			n.stored = 0
+		}
+		n.reboot()
+	}
+}
+
 // restoreLater takes a backup, and restores it when the fault ends.
 func (n *serviceNode) restoreLater(f *Fault) func() {
 	backup := n.dir.clone()

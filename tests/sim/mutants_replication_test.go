@@ -1,0 +1,48 @@
+package sim
+
+const (
+	dirReplica = "../libcorosync-go/replica/"
+	dirMember  = "../libcorosync-go/component/hostio/member/"
+)
+
+// replicationMutants break leases, fencing, durability and the comparison of copies.
+var replicationMutants = []codeMutant{
+	{name: "locks are released before the lease ends", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+		{"	return l.ends[by], true\n", "	if MUTANT {\n		return now, true\n	}\n	return l.ends[by], true\n"}}},
+	{name: "leases have no grace period", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+		{"now >= end+LeaseGrace", "now >= end+LeaseGrace || MUTANT && now >= end"}}},
+	{name: "a lease outlasts its heartbeat", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+		{"	end := beat.Sent + beat.Duration\n", "	end := beat.Sent + beat.Duration\n	if MUTANT {\n		end += 2 * renewInterval\n	}\n"}}},
+	{name: "unknown leases are not awaited", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+		{"now >= l.resumeAt", "(now >= l.resumeAt || MUTANT)"}}},
+	{name: "the fencing gate opens at any response", file: dirMember + "gate.go", seeds: 300, plan: "fenced", edits: []edit{
+		{`g.reason = reason; reason == ""`, `g.reason = reason; reason == "" || MUTANT`}}},
+	{name: "a failed agent counts as fencing", file: "../lcr/fencecore/attempt.go", seeds: 1000, slow: true, plan: "fenced", edits: []edit{
+		{"a.run = 0; err == nil", "a.run = 0; err == nil || MUTANT"}}},
+	{name: "changes are confirmed before the flush", file: dirReplica + "log.go", seeds: 300, plan: "durable", edits: []edit{
+		{"m.options.Log == nil {\n		m.storedIndex = m.count", "m.options.Log == nil || MUTANT {\n		m.storedIndex = m.count"}}},
+	{name: "one disk commits a change", file: dirReplica + "commit.go", seeds: 1000, slow: true, plan: "durable", edits: []edit{
+		{"	majority := len(voters)/2 + 1\n", "	majority := len(voters)/2 + 1\n	if MUTANT {\n		majority = 1\n	}\n"}}},
+	{name: "a copy is a prefix at any position", file: dirReplica + "diverged.go", seeds: 300, plan: "diverging", edits: []edit{
+		{"cut && position > end", "cut && position > end && !MUTANT"}}},
+	{name: "a copy of any session is a prefix", file: dirReplica + "diverged.go", seeds: 300, plan: "diverging", edits: []edit{
+		{"slices.Contains(h.lineage, session)", "(slices.Contains(h.lineage, session) || MUTANT)"}}},
+	{name: "the shortest copy wins", file: dirReplica + "election.go", seeds: 300, plan: "durable", edits: []edit{
+		{"peers, r.copy.placed.Events,", "peers, r.copy.placed.Events ^ uint64(flagIf(MUTANT, 0xff)),"}}},
+}
+
+// servicePlans selects those plans of the service mode that suit a mutant.
+func servicePlans(suits func(*Plan) bool) func(*Plan) {
+	return func(p *Plan) {
+		for seed := p.Seed << 16; ; seed++ {
+			if *p = NewServicePlan(seed); !p.Service.Mixed && suits(p) {
+				return
+			}
+		}
+	}
+}
+
+func withLeases(p *Plan) bool { return p.Service.State == stateLeases && !p.Service.Fencing }
+func fencedPair(p *Plan) bool { return p.TwoNode && p.Service.Fencing && p.Faults["split"] > 0 }
+func durable(p *Plan) bool    { return p.Service.State == stateDurable && p.Faults["blackout"] > 0 }
+func diverging(p *Plan) bool  { return durable(p) && p.Nodes > 2 && p.Faults["lose tail"] > 0 }
