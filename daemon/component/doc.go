@@ -11,7 +11,8 @@
 //     the new process is killed.
 //
 // A process that sends X_WATCHDOG is killed and restarted when it stops sending it (watchdog.go). An orderly shutdown
-// waits for such a process to hand over its state before the node leaves the ring (shutdown.go).
+// waits for such a process to hand over its state before the node leaves the ring (shutdown.go). A process that
+// outlives SIGKILL is disconnected, and gets no successor until it has exited (kill.go).
 //
 // One of them may decide about the quorum. Questions for it and its answers pass through here, see quorum.go.
 //

@@ -1,6 +1,7 @@
 package component
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,7 +11,9 @@ import (
 // Hand passes the programs on to the next daemon, or takes them over. They do not notice.
 func (s *Supervisor) Hand(st *handover.State) {
 	n := len(s.list)
-	changing := func(c *component) bool { return c.replacing != nil || c.leaving || c.current == nil }
+	changing := func(c *component) bool {
+		return c.replacing != nil || c.current == nil || c.leaving && !c.current.stuck()
+	}
 	if st.Saving() && (s.busy > 0 || slices.ContainsFunc(s.list, changing)) {
 		st.Later("a service is starting or stopping")
 		return
@@ -32,6 +35,10 @@ func (s *Supervisor) Hand(st *handover.State) {
 	for _, c := range s.list {
 		if err := s.follow(c, c.current); err != nil {
 			st.Fail(err)
+		}
+		c.current.Durable = cmp.Or(c.current.Durable, s.configuredDurability(c))
+		if c.current.Killed {
+			s.kill(c, c.current)
 		}
 	}
 }

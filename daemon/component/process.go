@@ -45,10 +45,15 @@ type process struct {
 	Unresponsive bool          `handover:"Unresponsive,optional"`
 	// Problem is the last X_STATUS.
 	Problem string `handover:"Problem,optional"`
+	// Killed is set once it has been sent SIGKILL.
+	Killed bool `handover:"Killed,optional"`
+	// Durable is the option of that name when it was started.
+	Durable string `handover:"Durable,optional"`
 
 	failure     string        `handover:"-"` // the last error that it reported
 	silence     runTimer      `handover:"-"` // since the last X_WATCHDOG
 	stopping    runTimer      `handover:"-"` // since SIGTERM
+	dying       runTimer      `handover:"-"` // since SIGKILL
 	stopTimeout time.Duration `handover:"-"`
 }
 
@@ -117,7 +122,7 @@ func hear() (fd int, address string, err error) {
 
 // start starts a program off the loop, and then calls then on it.
 func (s *Supervisor) start(c *component, program string, then func(*process, error)) {
-	p := &process{Program: program, fd: -1, notice: -1, clients: -1}
+	p := &process{Program: program, Durable: s.configuredDurability(c), fd: -1, notice: -1, clients: -1}
 	var err error
 	s.busy++
 	s.cfg.Offload(func() { err = p.start(c.Name, c.door, s.cfg.StateDir) }, func() {
@@ -196,6 +201,7 @@ func (p *process) start(name string, door int, stateDir string) error {
 func (p *process) close() {
 	p.silence.stop()
 	p.stopping.stop()
+	p.dying.stop()
 	for _, w := range p.watch {
 		w.Remove()
 	}
@@ -324,7 +330,7 @@ const fencerName = "corosync-fence"
 // describes the client.
 func (s *Supervisor) Pass(service int, hello []byte, fd int) bool {
 	for _, c := range s.list {
-		if p := c.current; p != nil && p.Ready && p.Service == service+1 {
+		if p := c.current; p != nil && p.Ready && !p.Killed && p.Service == service+1 {
 			if r := c.replacing; r != nil && r.parking {
 				return r.park(hello, fd)
 			}

@@ -52,7 +52,7 @@ func (s *Supervisor) beginReplacement(c *component, program string, automatic bo
 		done(fmt.Errorf("%s: %w", c.Name, errShuttingDown))
 		return
 	}
-	if c.leaving || c.replacing != nil || c.current == nil || !c.current.Ready {
+	if c.leaving || c.replacing != nil || c.current == nil || !c.current.Ready || c.current.Killed {
 		done(fmt.Errorf("%s is starting, stopping or already being replaced", c.Name))
 		return
 	}
@@ -128,14 +128,14 @@ func (s *Supervisor) switchOver(c *component, p *process) {
 // cancel kills the new process. Its exit completes the replacement.
 func (s *Supervisor) cancel(c *component, err error) {
 	c.replacing.err, c.next.Ending = err, true
-	c.next.kill()
+	s.kill(c, c.next)
 }
 
 // aborted handles a process that could not transfer its clients and continues to serve them.
 func (s *Supervisor) aborted(c *component, p *process, reason string) {
 	r := c.replacing
-	if r == nil || r.old != p || !r.switched || c.leaving || s.over {
-		p.kill()
+	if r == nil || r.old != p || !r.switched || c.leaving || s.over || p.Killed {
+		s.kill(c, p)
 		return
 	}
 	p.Ending, r.switched = false, false

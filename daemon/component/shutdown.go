@@ -11,19 +11,15 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
-const (
-	// maxStopTimeout bounds the time from SIGTERM to SIGKILL, however often a process sends X_EXTEND. TimeoutStopSec
-	// of the systemd unit must exceed it.
-	maxStopTimeout = 70 * time.Second
-	// killGrace is how long Drain waits beyond that. A process in uninterruptible sleep survives SIGKILL.
-	killGrace = 2 * time.Second
-)
+// maxStopTimeout bounds the time from SIGTERM to SIGKILL, however often a process sends X_EXTEND. TimeoutStopSec
+// of the systemd unit must exceed it.
+const maxStopTimeout = 70 * time.Second
 
 var errShuttingDown = errors.New("the daemon is shutting down")
 
 // stop sends SIGTERM to a process, and SIGKILL when its stop timeout expires.
 func (s *Supervisor) stop(c *component, p *process) {
-	if p.Ending || p.fd < 0 {
+	if p.Ending || p.Killed || p.fd < 0 {
 		return
 	}
 	p.Ending, p.stopTimeout = true, endPatience
@@ -32,10 +28,9 @@ func (s *Supervisor) stop(c *component, p *process) {
 	p.stopping.start(s.cfg.Loop, 0, maxTick, func() {
 		s.said(c, p) // X_EXTEND or X_ABORT may still be in the socket
 		if p.Ending && p.stopping.elapsed >= p.stopTimeout {
-			p.stopping.stop()
 			p.failure = fmt.Sprintf("process %d did not exit within %v and was killed", p.PID, p.stopTimeout)
 			s.cfg.Log.Errorf("service %s: %s", c.Name, p.failure)
-			p.kill()
+			s.kill(c, p)
 		}
 	})
 }
@@ -59,7 +54,7 @@ func (s *Supervisor) Drain(done func()) {
 	}
 	s.drained = done
 	s.drainTimer.start(s.cfg.Loop, 0, maxTick, func() {
-		if s.drainTimer.elapsed >= maxStopTimeout+killGrace {
+		if s.drainTimer.elapsed >= maxStopTimeout+killTimeout {
 			s.cfg.Log.Errorf("Not all services have exited; shutting down without them")
 			s.finishDrain()
 		}
@@ -76,11 +71,16 @@ func (s *Supervisor) supportsOthers(c *component) bool {
 
 // handsOver reports whether a shutdown waits for c.
 func (s *Supervisor) handsOver(c *component) bool {
-	processes := []*process{c.current, c.next}
-	if c.replacing != nil {
-		processes = append(processes, c.replacing.old)
+	return !s.supportsOthers(c) && slices.ContainsFunc(c.processes(), func(p *process) bool { return p.HandsOver && !p.stuck() })
+}
+
+// processes returns the current process and the other one of a replacement.
+func (c *component) processes() []*process {
+	list := []*process{c.current, c.next}
+	if c.replacing != nil && c.replacing.old != c.current {
+		list = append(list, c.replacing.old)
 	}
-	return !s.supportsOthers(c) && slices.ContainsFunc(processes, func(p *process) bool { return p != nil && p.HandsOver })
+	return slices.DeleteFunc(list, func(p *process) bool { return p == nil })
 }
 
 // drain stops c if a shutdown is in progress and has to wait for it.

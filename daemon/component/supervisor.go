@@ -62,6 +62,8 @@ type Config struct {
 	// it has ended. See quorum.go.
 	Provider string
 	Heard    func(said []byte)
+	// Disconnect, optional, closes the IPC connections of a process.
+	Disconnect func(pid int)
 	// StateDir is the state directory of the daemon. Services get it as STATE_DIRECTORY.
 	StateDir string
 	// Directory takes the place of the constant. For tests.
@@ -102,6 +104,9 @@ func New(cfg Config) (*Supervisor, error) {
 	if cfg.Directory == "" {
 		cfg.Directory = Directory
 	}
+	if cfg.Disconnect == nil {
+		cfg.Disconnect = func(int) {}
+	}
 	s := &Supervisor{cfg: cfg}
 	_, err := cfg.DB.Track(KeyCommand, icmap.EventAny, func(icmap.Event, string, icmap.Value, icmap.Value) { s.command() })
 	return s, errors.Join(err, cfg.DB.SetString(KeyCommand, "no"))
@@ -117,15 +122,27 @@ func (s *Supervisor) Start() {
 		}
 		program, _ := v.Str()
 		if name != s.cfg.Provider {
-			s.locate(name, program, s.load, func(err error) { s.cfg.Log.Warningf("service %s: cannot start: %v", name, err) })
+			s.startConfigured(name, program, func(err error) { s.cfg.Log.Warningf("service %s: cannot start: %v", name, err) })
 		}
 	}
 	if name := s.cfg.Provider; name != "" && s.find(name) == nil {
 		program, _ := s.cfg.DB.GetString(section + name + file)
-		s.locate(name, program, s.load, func(err error) {
+		s.startConfigured(name, program, func(err error) {
 			s.cfg.Log.Errorf("cannot start quorum provider %s, so this node is not quorate: %v", name, err)
 		})
 	}
+}
+
+// startConfigured loads a service, and reports the first failure. It retries while the service's socket is in use,
+// because a process of the previous daemon may not have exited yet.
+func (s *Supervisor) startConfigured(name, program string, failed func(error)) {
+	s.locate(name, program, s.load, func(err error) {
+		if errors.Is(err, unix.EADDRINUSE) {
+			err = fmt.Errorf("%w; waiting for the process that has it to exit", err)
+			s.cfg.Loop.After(time.Second, func() { s.startConfigured(name, program, func(error) {}) })
+		}
+		failed(err)
+	})
 }
 
 // locate looks for the executable of a service off the loop, and passes it to use. failed gets the error of either.
@@ -321,6 +338,7 @@ func (s *Supervisor) remove(c *component) {
 	if c.current != nil {
 		s.stop(c, c.current)
 		s.publish(c, "ending")
+		s.reportStuckUnload(c)
 	} else {
 		s.forget(c)
 	}

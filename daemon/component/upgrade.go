@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/corosync-go/corosync/daemon/internal/upgrade"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Upgrade replaces, live, each service and quorum provider whose executable or plug-in has changed on disk. A service
@@ -19,6 +20,9 @@ import (
 // and waits for done, before it hands over.
 func (s *Supervisor) Upgrade(done func(error)) {
 	errs := make([]error, len(s.list))
+	if s.cfg.DB.Has(ipcmsg.FenceKey) && s.find(ipcmsg.FenceService) == nil { // the previous release may not have had it
+		errs = append(errs, fmt.Errorf("%s: configured, but not loaded; run corosync-cfgtool --load %[1]s", ipcmsg.FenceService))
+	}
 	pending := len(s.list) + 1
 	release := func() {
 		if pending--; pending == 0 {
@@ -36,7 +40,7 @@ func (s *Supervisor) Upgrade(done func(error)) {
 
 func (s *Supervisor) upgrade(c *component, done func(error)) {
 	p := c.current
-	if p == nil || c.leaving { // a restart uses the file on disk
+	if p == nil || p.Killed || c.leaving { // a restart uses the file on disk
 		done(nil)
 		return
 	}

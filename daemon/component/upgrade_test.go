@@ -188,3 +188,13 @@ func TestPluginIsReplacedOnlyByName(t *testing.T) {
 	}
 	must(t, expectedLoss("openais_ckpt", p, false))
 }
+
+func TestUpgradeReportsMissingFencingService(t *testing.T) {
+	r := newRelays(t)
+	must(t, r.cfg.DB.SetString("service.corosync_fence.program", ""))
+	result := ""
+	r.Upgrade(func(err error) { result = fmt.Sprint(err) })
+	if r.until(func() bool { return result != "" }); !strings.Contains(result, "--load corosync_fence") {
+		t.Errorf("got %s", result)
+	}
+}

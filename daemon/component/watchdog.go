@@ -38,7 +38,7 @@ func (s *Supervisor) keepAlive(c *component, p *process, timeout time.Duration) 
 // armWatchdog starts a full watchdog period. A process that is stopping has the stop timeout instead.
 func (s *Supervisor) armWatchdog(c *component, p *process) {
 	p.silence.stop()
-	if p.Watchdog == 0 || p.Ending {
+	if p.Watchdog == 0 || p.Ending || p.Killed {
 		return
 	}
 	p.silence.start(s.cfg.Loop, 0, min(maxTick, p.Watchdog/4), func() {
@@ -58,19 +58,22 @@ func (s *Supervisor) checkSilence(c *component, p *process) {
 		s.publishProblem(c)
 	}
 	if expired {
-		p.silence.stop()
 		p.failure = fmt.Sprintf("no watchdog notification for %v", p.Watchdog)
 		s.cfg.Log.Errorf("service %s: killing process %d: %s", c.Name, p.PID, p.failure)
-		p.kill()
+		s.kill(c, p)
 	}
 }
 
 // publishProblem updates runtime.components.NAME.problem, which describes the current process.
 func (s *Supervisor) publishProblem(c *component) {
 	problem := ""
-	if p := c.current; p != nil && p.Unresponsive {
+	switch p := c.current; {
+	case p == nil:
+	case p.stuck():
+		problem = notResponding + ": " + p.stuckError().Error()
+	case p.Unresponsive:
 		problem = notResponding
-	} else if p != nil {
+	default:
 		problem = p.Problem
 	}
 	if err := s.cfg.DB.SetString(prefix+c.Name+".problem", problem); err != nil {

@@ -369,10 +369,7 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 		return ok && n != 0
 	}
 	p.WindowSet, p.MaxMsgsSet = set("totem.window_size"), set("totem.max_messages")
-	segmentation, _ := m.GetString("totem.udp_segmentation")
-	p.NoUDPSegmentation = segmentation == "off" && deleted != "totem.udp_segmentation"
-	quarantine, _ := m.GetString("totem.quarantine")
-	p.NoQuarantine = quarantine == "off" && deleted != "totem.quarantine"
+	p.readSwitches(m, deleted)
 	p.KnetCompressionLevel = 0
 	if n, err := m.GetInt32("totem.knet_compression_level"); err == nil && deleted != "totem.knet_compression_level" {
 		p.KnetCompressionLevel = n
@@ -396,6 +393,14 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 		*x.field(p) = n
 		_ = m.SetUint32("runtime.config.totem."+x.key, n)
 	}
+}
+
+// readSwitches reads the parameters that some release does not know; see [Config.Inherit].
+func (p *Params) readSwitches(m *icmap.Map, deleted string) {
+	segmentation, _ := m.GetString("totem.udp_segmentation")
+	p.NoUDPSegmentation = segmentation == "off" && deleted != "totem.udp_segmentation"
+	quarantine, _ := m.GetString("totem.quarantine")
+	p.NoQuarantine = quarantine == "off" && deleted != "totem.quarantine"
 }
 
 // leastSilenceMs leaves nodes that send no heartbeats, such as C nodes, the time for two JOINs within the part of the timeout

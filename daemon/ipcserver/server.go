@@ -201,6 +201,15 @@ func (s *Server) Close() {
 	s.coalescer.alarm.Stop()
 }
 
+// Disconnect closes the connections of a process at the end of the event-loop iteration.
+func (s *Server) Disconnect(pid int) {
+	for _, c := range s.conns {
+		if c.PID() == pid {
+			c.Close()
+		}
+	}
+}
+
 // Pipelining reports whether a client has made more than one request since the last call.
 func (s *Server) Pipelining() bool {
 	p := s.pipelining

@@ -32,6 +32,7 @@ func Settings(s *handover.State, env config.Env) (*config.Config, *icmap.Map, er
 	db.ProtectDaemonKeys()
 	c.Hand(s, env)
 	s.In("map", db.Hand)
+	c.Inherit(db)
 	return c, db, s.Err()
 }
 

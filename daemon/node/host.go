@@ -20,17 +20,7 @@ func (h host) Exit(status int) { h.exit(status) }
 // Reload reads the file on another goroutine and applies it on this one.
 func (h host) Reload(done func(changedCrypto bool, err error)) {
 	n := h.Node
-	path := n.config.Path
-	reader, err := Reader(n.config.Interfaces)
-	if err != nil {
-		n.log.Errorf("%v", err) // the start has taken it
-		done(false, err)
-		return
-	}
-	var candidate *config.Candidate
-	n.reloads++
-	n.env.Offload(func() { candidate = config.Prepare(reader.Read, path, n.env.Files) }, func() {
-		n.reloads--
+	err := n.readConfig(func(candidate *config.Candidate) {
 		next, err := candidate.Commit(n.db, n.config, n.env.Logs.Logger("CFG"), n.apply)
 		changed := err == nil && !next.Crypto.Equal(&n.config.Crypto)
 		if err == nil {
@@ -40,6 +30,10 @@ func (h host) Reload(done func(changedCrypto bool, err error)) {
 		n.inspect()
 		done(changed, err)
 	})
+	if err != nil {
+		n.log.Errorf("%v", err) // the start has taken it
+		done(false, err)
+	}
 }
 
 // CryptoPhase makes a step of a change of the encryption. Only knet encrypts.

@@ -375,6 +375,13 @@ func (n *Node) load(key lcr.Key) error {
 // Router is the service layer, for clients in the same process.
 func (n *Node) Router() *service.Router { return n.router }
 
+// Disconnect closes the IPC connections of a process.
+func (n *Node) Disconnect(pid int) {
+	if n.ipc != nil {
+		n.ipc.Disconnect(pid)
+	}
+}
+
 // Delivered is the number of messages that the ring has delivered.
 func (n *Node) Delivered() uint64 { return n.delivered }
 

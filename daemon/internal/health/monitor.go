@@ -21,6 +21,8 @@ type Monitor struct {
 	// Offload runs work off the event loop, and afterwards the second function on it.
 	Offload func(work, then func())
 	Disks   []Disk
+	// PendingDurability is that of the supervisor.
+	PendingDurability func() (notYet, still []string)
 
 	last     node.Condition
 	host     hostState
@@ -66,7 +68,7 @@ func (m *Monitor) publish() {
 	list := slices.Concat(examineWatchdog(withSilence(cfg, detection.Silence), m.host.watchdog, m.host.watchdogFile),
 		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
-		examineDuplicates(cfg, m.last.Duplicates),
+		examineDuplicates(cfg, m.last.Duplicates), examineDurability(m.PendingDurability()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {

@@ -125,16 +125,23 @@ func (s *server) withdrawKeys() {
 
 // upgradeServices replaces the services whose executables have changed, reports the result and calls done.
 func (s *server) upgradeServices(done func()) {
-	s.services.Upgrade(func(err error) {
-		status := "done: up to date"
-		if err != nil {
-			s.log.Errorf("Not all services were upgraded: %v", err)
-			status = failure(err)
+	s.node.CompleteConfig(func(unread error) {
+		if unread != nil {
+			unread = fmt.Errorf("cannot read which services are durable; correct corosync.conf and reload it: %w", unread)
 		}
-		s.updatePending(func() {
-			s.report(keyServices, status)
-			done()
-		})
+		s.services.Upgrade(func(err error) { s.servicesUpgraded(errors.Join(unread, err), done) })
+	})
+}
+
+func (s *server) servicesUpgraded(err error, done func()) {
+	status := "done: up to date"
+	if err != nil {
+		s.log.Errorf("Not all services were upgraded: %v", err)
+		status = failure(err)
+	}
+	s.updatePending(func() {
+		s.report(keyServices, status)
+		done()
 	})
 }
 

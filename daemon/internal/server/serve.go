@@ -149,7 +149,10 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: generator, Store: store,
 		Diagnosis: &node.Diagnosis{
 			Marker: runMarker(lockFile), Version: version + " (" + source() + ")",
-			Inspect: (&health.Monitor{DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store)}).Update,
+			Inspect: (&health.Monitor{
+				DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store),
+				PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },
+			}).Update,
 		},
 		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{},
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
@@ -184,7 +187,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		return exitFatal
 	}
 	if s.services, err = component.New(component.Config{
-		Loop: lp, DB: db, Log: sys.Logger("SERV"), Offload: s.offload,
+		Loop: lp, DB: db, Log: sys.Logger("SERV"), Offload: s.offload, Disconnect: s.node.Disconnect,
 		Provider: cfg.Quorum.Outside(), Heard: s.node.ProviderSaid, StateDir: cfg.System.StateDir,
 	}); err != nil {
 		return fail(exitFatal, err)

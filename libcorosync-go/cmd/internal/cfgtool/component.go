@@ -84,7 +84,7 @@ func (r *run) components(ctx context.Context) int {
 	health := make([]componentHealth, len(names))
 	for i, name := range names {
 		var s map[string]string
-		if values[name+".problem"] != problem.NotResponding {
+		if !problem.Hung(values[name+".problem"]) {
 			s = r.ask(ctx, name)
 		}
 		health[i] = newHealth(values[name+".problem"], s)

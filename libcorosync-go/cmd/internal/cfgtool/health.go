@@ -44,7 +44,7 @@ func newHealth(published string, status map[string]string) componentHealth {
 
 // state returns the word for the table.
 func (h componentHealth) state(reported string) string {
-	if h.Problem == problem.NotResponding {
+	if problem.Hung(h.Problem) {
 		return "hung"
 	}
 	return reported

@@ -15,6 +15,11 @@ const (
 	prefix, suffix = "runtime.components.", ".problem"
 )
 
+// Hung reports whether a problem is NotResponding, with or without a reason.
+func Hung(text string) bool {
+	return text == NotResponding || strings.HasPrefix(text, NotResponding+": ")
+}
+
 // Service returns the service whose problem is stored under key.
 func Service(key string) (name string, ok bool) {
 	if name, ok = strings.CutPrefix(key, prefix); !ok {

@@ -29,9 +29,9 @@ func (c *Cluster) checkServices(add adder) {
 		for _, p := range n.ServiceProblems {
 			here, service := []uint32{n.ID}, tool.Printable(p.Service)
 			switch {
-			case p.Problem == problem.NotResponding:
-				add("service-hung", here, fmt.Sprintf("service %s on %s is not responding", service, n.called()),
-					"It can block the service on all nodes until the daemon's watchdog restarts it.",
+			case problem.Hung(p.Problem):
+				add("service-hung", here, fmt.Sprintf("service %s on %s is %s", service, n.called(), tool.Printable(p.Problem)),
+					"Its clients wait, and keep their locks, until the daemon's watchdog has killed it.",
 					"If it happens again, check that node's log, load and disk.")
 			case len(p.WaitingFor) > 0:
 				add("service-waiting", here, fmt.Sprintf("service %s is waiting for %s", service, c.names(p.WaitingFor)),

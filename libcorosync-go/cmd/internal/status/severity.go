@@ -22,7 +22,7 @@ var severities = map[string]string{
 	"loopback-address": severityCritical, "config-mismatch": severityCritical, "node-missing": severityCritical,
 	"delivery-stuck": severityCritical,
 
-	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning,
+	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning, "durability-pending": severityWarning,
 	"duplicate-node": severityWarning,
 	"standstill":     severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
