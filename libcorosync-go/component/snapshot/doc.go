@@ -9,6 +9,6 @@
 //		Limit  int               `json:"limit,omitzero"` // optional
 //	}
 //
-// Compare [Schema] with a checked-in file in a test, so that the format changes only on purpose. JSON strings hold
-// UTF-8; use []byte for other data. docs/snapshot-format.md describes versions and migrations.
+// Compare [Schema] with a checked-in file in a test, so that the format changes only on purpose. Strings may hold
+// any bytes. docs/snapshot-format.md describes what is restored exactly, versions and migrations.
 package snapshot

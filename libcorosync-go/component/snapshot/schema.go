@@ -41,7 +41,7 @@ func (s *schema) describe(t reflect.Type, path, options string) error {
 		return s.describe(t.Elem(), path, options)
 	case decodesItself(t):
 		line("custom")
-	case kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
+	case isBytes(t):
 		line("bytes")
 	case kind == reflect.Slice:
 		line("list")
@@ -108,6 +108,12 @@ func fieldsOf(t reflect.Type) (map[string]field, error) {
 		}
 	}
 	return fields, nil
+}
+
+func isSaved(f reflect.StructField) bool { return f.IsExported() && f.Tag.Get("json") != "-" }
+
+func isBytes(t reflect.Type) bool {
+	return t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
 }
 
 func decodesItself(t reflect.Type) bool {

@@ -1,6 +1,8 @@
 package snapshot
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -8,12 +10,45 @@ import (
 	"slices"
 )
 
-// Marshal encodes v. It fails if a struct field has no explicit name.
+// Marshal encodes v. It fails if a struct field has no explicit name, or if [Unmarshal] would not restore v.
 func Marshal(v any) ([]byte, error) {
 	if _, err := Schema(v); err != nil {
 		return nil, err
 	}
-	return json.Marshal(v)
+	live := reflect.ValueOf(v)
+	data, err := json.Marshal(v) // it refuses cycles, which the other steps would follow
+	if err != nil || verify(live, data) == nil {
+		return data, err
+	}
+	if data, err = json.Marshal(new(escaper).copy(live).Interface()); err == nil {
+		data = append([]byte(escapedPrefix), data...)
+		err = verify(live, data)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return data, nil
+}
+
+func verify(live reflect.Value, data []byte) error {
+	restored := reflect.New(live.Type())
+	if err := decode(data, restored); err != nil {
+		return fmt.Errorf("%s cannot be restored: %w", root, err)
+	}
+	if path, same := compare(live, restored.Elem()); !same {
+		return fmt.Errorf("%s%s cannot be restored exactly", root, path)
+	}
+	return nil
+}
+
+func decode(data []byte, pointer reflect.Value) error {
+	data, escaped := bytes.CutPrefix(data, []byte(escapedPrefix))
+	if err := json.Unmarshal(data, pointer.Interface()); err != nil || !escaped {
+		return err
+	}
+	e := escaper{undo: true}
+	pointer.Elem().Set(e.copy(pointer.Elem()))
+	return e.err
 }
 
 // Unmarshal replaces *v with the snapshot. It refuses unknown fields, missing fields that are not optional, values of
@@ -24,10 +59,10 @@ func Unmarshal[T any](data []byte, v *T) error {
 	}
 	var decoded T
 	var tree any
-	for _, target := range []any{&decoded, &tree} {
-		if err := json.Unmarshal(data, target); err != nil {
-			return fmt.Errorf("%s: %w", root, err)
-		}
+	untyped := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte(escapedPrefix))))
+	untyped.UseNumber() // a number may exceed float64
+	if err := cmp.Or(decode(data, reflect.ValueOf(&decoded)), untyped.Decode(&tree)); err != nil {
+		return fmt.Errorf("%s: %w", root, err)
 	}
 	if err := match(reflect.TypeFor[T](), tree, root); err != nil {
 		return err

@@ -11,8 +11,11 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 )
@@ -35,6 +38,9 @@ func run(ctx context.Context, args []string) error {
 		s := &store{values: map[string]string{}, watchers: map[string]component.Client{}}
 		s.server = component.Server{Name: name, Version: version, Service: s}
 		return s.server.Run(ctx)
+	}
+	if !utf8.ValidString(strings.Join(args, " ")) { // JSON would replace the bytes, and merge different keys
+		return errors.New("keys and values must be UTF-8")
 	}
 	conn, err := component.Dial(ctx, name, component.Options{Event: func(event []byte) { fmt.Printf("%s\n", event) }})
 	if err != nil {

@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"maps"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
@@ -51,5 +53,19 @@ func TestInvalidSnapshots(t *testing.T) {
 		if new(store).Load([]byte(data)) == nil {
 			t.Errorf("%s is accepted", data)
 		}
+	}
+}
+
+func TestInvalidUTF8(t *testing.T) {
+	live, loaded := &store{values: map[string]string{"\xfe": "a", "\xff": "\x80"}, watchers: map[string]component.Client{}}, &store{}
+	data, err := live.Save()
+	if err == nil {
+		err = loaded.Load(data)
+	}
+	if err != nil || !maps.Equal(loaded.values, live.values) {
+		t.Errorf("loaded %q: %v", loaded.values, err)
+	}
+	if err := run(t.Context(), []string{"set", "\xff", "a"}); err == nil || !strings.Contains(err.Error(), "UTF-8") {
+		t.Errorf("the client: %v", err)
 	}
 }
