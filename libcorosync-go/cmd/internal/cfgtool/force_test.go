@@ -70,3 +70,15 @@ c: a diverged state was saved to /state/file
 		t.Errorf("got\n%swant\n%s", r.Stdout, want)
 	}
 }
+
+func TestReasonOfWaitIsKept(t *testing.T) {
+	for reason, nodes := range map[string]string{
+		"waiting for node 3, which may have a state that no present node has": "3",
+		"waiting for an administrator, because each copy is damaged":          "",
+	} {
+		got := newHealth(reason, map[string]string{"state": "waiting", "waiting": nodes}).notes("kv")
+		if !strings.Contains(got, reason) || !strings.Contains(got, "--force-primary kv") {
+			t.Errorf("%s: got %q", reason, got)
+		}
+	}
+}

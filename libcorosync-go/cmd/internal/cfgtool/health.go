@@ -2,6 +2,7 @@ package cfgtool
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
@@ -30,6 +31,7 @@ func newHealth(published string, status map[string]string) componentHealth {
 		h.Durable = &yes
 	}
 	switch nodes := strings.Join(strings.Fields(status["waiting"]), ", "); {
+	case len(h.WaitingFor) > 0 && slices.Equal(h.WaitingFor, problem.WaitingFor(published)): // it has the exact reason
 	case len(h.WaitingFor) == 1:
 		h.Problem = "waiting for node " + nodes + ", which may have a later state"
 	case len(h.WaitingFor) > 1:
@@ -58,6 +60,9 @@ func (h componentHealth) notes(name string) string {
 	}
 	if len(h.WaitingFor) > 0 {
 		text += fmt.Sprintf("%s: if that state is permanently lost, run corosync-cfgtool --force-primary %[1]s\n", name)
+	}
+	if problem.NeedsAdministrator(h.Problem) {
+		text += fmt.Sprintf("%s: restore its files, or run corosync-cfgtool --force-primary %[1]s on the node with the best state\n", name)
 	}
 	if h.DivergedFile != "" {
 		text += fmt.Sprintf("%s: a diverged state was saved to %s\n", name, tool.Printable(h.DivergedFile))

@@ -20,6 +20,11 @@ func Hung(text string) bool {
 	return text == NotResponding || strings.HasPrefix(text, NotResponding+": ")
 }
 
+// NeedsAdministrator reports whether a service waits for a reason that the return of a node does not remove.
+func NeedsAdministrator(text string) bool {
+	return strings.HasPrefix(text, "waiting for an administrator")
+}
+
 // Service returns the service whose problem is stored under key.
 func Service(key string) (name string, ok bool) {
 	if name, ok = strings.CutPrefix(key, prefix); !ok {

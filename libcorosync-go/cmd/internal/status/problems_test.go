@@ -35,3 +35,16 @@ func TestServiceProblems(t *testing.T) {
 		}
 	}
 }
+
+func TestProblemsWithReasons(t *testing.T) {
+	for text, want := range map[string]string{
+		"waiting for an administrator, because each copy is damaged": "service-waiting",
+		"not responding: process 7 cannot be killed":                 "service-hung",
+	} {
+		views := healthy()
+		views[0].Keys["runtime.components.kv.problem"] = text
+		if got := assemble(views, 1, noon).check(); len(got) != 1 || got[0].ID != want {
+			t.Errorf("%s: got %+v, want %s", text, got, want)
+		}
+	}
+}
