@@ -9,7 +9,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -257,13 +256,7 @@ func (f *fencedCluster) awaitState(on, target *netns.Node, state fence.State) (d
 // awaitComponents waits until corosync-cfgtool --components prints all the texts.
 func (f *fencedCluster) awaitComponents(n *netns.Node, texts ...string) {
 	f.t.Helper()
-	f.Eventually(recoveryTimeout, func() error {
-		out, _ := n.Try(installed(n, "corosync-cfgtool"), "--components")
-		if slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(out, text) }) {
-			return fmt.Errorf("%s: want %q in:\n%s", n.Name, texts, out)
-		}
-		return nil
-	})
+	awaitOutput(f.Cluster, n, []string{installed(n, "corosync-cfgtool"), "--components"}, texts...)
 }
 
 // awaitIncidents waits until the history file of a node has exactly count incidents with a cause.

@@ -114,12 +114,6 @@ func (in *injector) start(f fault.Fault, r *rand.Rand) faults.Repair {
 	return repair
 }
 
-func signalAll(pids []int, signal unix.Signal) {
-	for _, pid := range pids {
-		_ = unix.Kill(pid, signal) // it may have exited
-	}
-}
-
 // replace runs beside later faults on other nodes. It may fail, for example without quorum, but must not lose the node's copy.
 func (in *injector) replace(n *netns.Node, operands ...string) faults.Repair {
 	result := make(chan string, 1)

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"strings"
 	"testing"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -32,12 +31,7 @@ func TestStoredDataOfRelease(t *testing.T) {
 	survivor, stale := c.Node(1), c.Node(2)
 	await := func(n *netns.Node, want string, argv ...string) {
 		t.Helper()
-		c.Eventually(recoveryTimeout, func() error {
-			if out, err := n.Try(argv...); !strings.Contains(out, want) {
-				return fmt.Errorf("%s: %v printed %q (%v), want %q", n.Name, argv, out, err, want)
-			}
-			return nil
-		})
+		awaitOutput(c, n, argv, want)
 	}
 	kv, checks := installed(survivor, "kv"), []string{"late", "one-link", "node-missing"}
 	var history map[uint64]string

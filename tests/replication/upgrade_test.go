@@ -17,12 +17,11 @@ import (
 	"github.com/corosync-go/corosync/tests/seed"
 )
 
-const kvPackage = "libcorosync-go/component/example/kv"
-
 // upgradedServices maps each service to its executable.
 var upgradedServices = map[string]string{register.Service: "corosync-plugin", "openais_msg": "corosync-plugin", "kv": "kv"}
 
 // TestRollingUpgrade upgrades three nodes from each release under writes, one at a time, and then rolls one back.
+// With durable services, it rolls all back and restarts them.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	for _, commit := range release.LiveUpgradable() {
@@ -33,10 +32,10 @@ func TestRollingUpgrade(t *testing.T) {
 func rollingUpgrades(t *testing.T, commit string) {
 	t.Run(commit+"/restart", func(t *testing.T) {
 		if commit != release.Second {
-			harness.Require(t, harness.Long) // the protocol is the same, and TestStoredDataOfRelease covers the files
+			harness.Require(t, harness.Long) // the durable case covers this release
 		}
 		t.Parallel()
-		rollingUpgrade(t, commit, restartNode)
+		rollingUpgrade(t, commit, false, restartNode)
 	})
 	t.Run(commit+"/live", func(t *testing.T) {
 		harness.Require(t, harness.Long)
@@ -46,11 +45,17 @@ func rollingUpgrades(t *testing.T, commit string) {
 			}
 		}
 		t.Parallel()
-		rollingUpgrade(t, commit, replaceNode)
+		rollingUpgrade(t, commit, false, replaceNode)
 	})
+	if commit != release.Second {
+		t.Run(commit+"/durable", func(t *testing.T) {
+			t.Parallel()
+			rollingUpgrade(t, commit, true, replaceNode)
+		})
+	}
 }
 
-func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *netns.Node)) {
+func rollingUpgrade(t *testing.T, commit string, durable bool, activate func(*netns.Cluster, *netns.Node)) {
 	mixedProtocol := "protocol 2"
 	if commit == release.Second {
 		mixedProtocol = "protocol 1"
@@ -66,10 +71,7 @@ func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *
 		opt.Daemons = append(opt.Daemons, daemonIn(dir))
 	}
 	c := netns.New(t, opt)
-	c.UpAndFormed(recoveryTimeout)
-	for _, n := range c.Nodes {
-		loadServices(n)
-	}
+	startServices(c, durable)
 	awaitStatus(c, c.Nodes, "state running", "members 3")
 	registers := startWorkload(t, c, seed.One(t, rand.Uint64N(1e9)), []int{1, 2, 3})
 	records := startRecords(t, c)
@@ -93,20 +95,50 @@ func rollingUpgrade(t *testing.T, commit string, activate func(*netns.Cluster, *
 		awaitStatus(c, c.Nodes[:i], mixedProtocol)
 		step(n, current)
 	}
-	awaitStatus(c, c.Nodes, "protocol 2")
+	awaitStatus(c, c.Nodes, "protocol 3")
 	must(t, registers.AwaitProgress(recoveryTimeout))
 	records.awaitProgress()
 
 	t.Log("rolling back node 1")
 	step(c.Node(1), released)
 	awaitStatus(c, c.Nodes[1:], mixedProtocol)
+	if durable {
+		step(c.Node(2), released)
+		step(c.Node(3), released)
+	}
 	records.stop()
+	if durable { // the release must read what is on disk now
+		for _, n := range c.Nodes {
+			n.Kill()
+		}
+		c.UpAndFormed(recoveryTimeout)
+		awaitStatus(c, c.Nodes, "state running", "members 3", "durable yes")
+	}
 	records.checkStore()
 	records.checkQueue(c.Node(1))
 	registers.Verify(t, recoveryTimeout)
 	for _, n := range c.Nodes {
 		checkNoPanic(t, n)
 	}
+}
+
+// startServices starts the nodes. Only corosync.conf can make a service durable.
+func startServices(c *netns.Cluster, durable bool) {
+	if !durable {
+		c.UpAndFormed(recoveryTimeout)
+		for _, n := range c.Nodes {
+			loadServices(n)
+		}
+		return
+	}
+	for _, n := range c.Nodes {
+		conf := c.Opt.Conf()
+		for name, executable := range upgradedServices {
+			conf += durableSection(name, installed(n, executable))
+		}
+		must(c.T(), n.WriteConf(conf))
+	}
+	c.UpAndFormed(recoveryTimeout)
 }
 
 func loadServices(n *netns.Node) {
