@@ -19,7 +19,8 @@
 // [TestCkptbench] is about checkpoints: our service beside openais 1.1.4, with openais' own program and library.
 //
 // [TestEtcd], [TestReleasedServices] and [TestJoin] measure the replicated services: durable writes beside etcd, in-memory speed
-// beside the latest release, and the cost of a state transfer. Their client is internal/svcload.
+// beside the latest release, and the cost of a state transfer. [TestSlowDisk], [TestHungDisk] and [TestCatchUp] add a faulty
+// disk and a returning node. Their client is internal/svcload.
 //
 // [TestFailures] and [TestLiveUpgrade] measure interruptions of delivery, and [TestLargeRings] the time to form a ring.
 //

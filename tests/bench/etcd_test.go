@@ -20,33 +20,37 @@ func TestEtcd(t *testing.T) {
 	load := netns.BuildGo(t, svcloadPackage)
 	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService, kvService)
 	etcd := startEtcd(t)
+	etcdLeader(etcd, load) // waits for the election
 	tab := table{heads: [2]string{"etcd", "corosync-go"}, peer: "etcd " + version("etcd", "--version") + ". " + diskDescription()}
 	for _, row := range []struct {
+		name    string
 		clients int
+		spread  bool
 		target  float64
-	}{{1, 1}, {64, 2}} {
-		name := fmt.Sprintf("durable writes, clients: %d", row.clients)
+	}{{"1", 1, false, 1}, {"64", 64, false, 2}, {"64 on all nodes", 64, true, 2}} {
+		name := "durable writes, clients: " + row.name
 		if !s.rows.MatchString(name) {
 			continue
 		}
-		leader := []*netns.Node{etcdLeader(etcd, load)}
-		forEtcd := []placement{etcdPlacement("etcd, on the leader", leader, load, false)}
-		forOurs := []placement{onNodes("ckpt, on one node", ours.Nodes[:1], load, "ckpt")}
-		forKV := []placement{onNodes("kv, on one node", ours.Nodes[:1], load, "kv")}
+		var forEtcd, forKV, forCkpt []placement
+		place := func(where string, members, nodes []*netns.Node) {
+			forEtcd = append(forEtcd, etcdPlacement("etcd, "+where, members, load, false))
+			forKV = append(forKV, onNodes("kv, "+where, nodes, load, "kv"))
+			forCkpt = append(forCkpt, onNodes("ckpt, "+where, nodes, load, "ckpt"))
+			if row.clients > 1 {
+				forEtcd = append(forEtcd, etcdPlacement("etcd, shared connection "+where, members, load, true))
+				forKV = append(forKV, onNodes("kv, shared connection "+where, nodes, load, "-shared", "kv"))
+			}
+		}
+		if !row.spread {
+			place("on one node", []*netns.Node{etcdLeader(etcd, load)}, ours.Nodes[:1])
+		}
 		if row.clients > 1 {
-			forKV = append(forKV,
-				onNodes("kv, on one node, shared connection", ours.Nodes[:1], load, "-shared", "kv"),
-				onNodes("kv, on all nodes", ours.Nodes, load, "kv"),
-				onNodes("kv, on all nodes, shared connections", ours.Nodes, load, "-shared", "kv"))
-			forEtcd = append(forEtcd,
-				etcdPlacement("etcd, on the leader, shared connection", leader, load, true),
-				etcdPlacement("etcd, on all nodes", etcd.Nodes, load, false),
-				etcdPlacement("etcd, on all nodes, shared connections", etcd.Nodes, load, true))
-			forOurs = append(forOurs, onNodes("ckpt, on all nodes", ours.Nodes, load, "ckpt"))
+			place("on all nodes", etcd.Nodes, ours.Nodes)
 		}
 		reference := fastest(t, s, row.clients, forEtcd)
 		tab.compareRates(t, s, name+", kv", row.clients, reference, fastest(t, s, row.clients, forKV), row.target)
-		tab.compareRates(t, s, name+", ckpt", row.clients, reference, fastest(t, s, row.clients, forOurs), row.target)
+		tab.compareRates(t, s, name+", ckpt", row.clients, reference, fastest(t, s, row.clients, forCkpt), row.target)
 	}
 	tab.report(t, s)
 }

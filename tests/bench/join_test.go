@@ -63,22 +63,35 @@ func measureJoin(t *testing.T, durable bool, sectionBytes, clients int) result {
 			t.Fatal(err)
 		}
 	}
-	c.Start(1, 2)
+	startServices(c, durable, checkpointService) // the first start needs all nodes
+	joiner.Stop()
+	joiner.Exec("rm", "-r", "/var/lib/corosync/services")
 	awaitService(c, checkpointService, durable, members)
 	allSections(members[0], "fill")
 	t.Logf("highest before the join: %.0f MB", peakMemory(t, members))
 
+	worst := longestStalls(c, members, func() {
+		start := time.Now()
+		joiner.Start()
+		awaitService(c, checkpointService, durable, c.Nodes)
+		t.Logf("the join took %v", time.Since(start).Round(time.Millisecond))
+	})
+	worst["memory"] = peakMemory(t, c.Nodes)
+	allSections(joiner, "verify")
+	return worst
+}
+
+// longestStalls returns the longest pauses of the nodes' clients during an event and the second after it.
+func longestStalls(c *netns.Cluster, nodes []*netns.Node, event func()) result {
+	t, load := c.T(), netns.BuildGo(c.T(), svcloadPackage)
 	var probes []*netns.Proc
-	for _, n := range members {
-		probe := n.Spawn("stalls", load, "-prefix="+n.Name, "stalls")
+	for _, n := range nodes {
+		probe := n.Spawn(fmt.Sprint("stalls", time.Now().UnixNano()), load, "-prefix="+n.Name, "stalls")
 		c.Eventually(formTimeout, func() error { _, err := parseResult(probe.Output()); return err })
 		probes = append(probes, probe)
 	}
-	start := time.Now()
-	joiner.Start()
-	awaitService(c, checkpointService, durable, c.Nodes)
-	t.Logf("the join took %v", time.Since(start).Round(time.Millisecond))
-	time.Sleep(time.Second) // includes work that the join has deferred
+	event()
+	time.Sleep(time.Second) // includes work that the event has deferred
 
 	worst := result{}
 	for _, probe := range probes {
@@ -92,8 +105,6 @@ func measureJoin(t *testing.T, durable bool, sectionBytes, clients int) result {
 			worst[key] = max(worst[key], value)
 		}
 	}
-	worst["memory"] = peakMemory(t, c.Nodes)
-	allSections(joiner, "verify")
 	return worst
 }
 

@@ -62,11 +62,15 @@ func awaitService(c *netns.Cluster, name string, durable bool, nodes []*netns.No
 
 func startServiceCluster(t *testing.T, build func(testing.TB, string) string, durable bool, services ...string) *netns.Cluster {
 	c := newServiceCluster(t, build, durable, services...)
+	startServices(c, durable, services...)
+	return c
+}
+
+func startServices(c *netns.Cluster, durable bool, services ...string) {
 	c.UpAndFormed(formTimeout)
 	for _, name := range services {
 		awaitService(c, name, durable, c.Nodes)
 	}
-	return c
 }
 
 // placement is a way to run a load: the clients are divided among the nodes.

@@ -13,7 +13,7 @@ var (
 	clients  = flag.Int("clients", 1, "number of concurrent clients")
 	size     = flag.Int("bytes", 256, "size of a value")
 	length   = flag.Duration("time", 2*time.Second, "duration of the measurement")
-	prefix   = flag.String("prefix", "k", "prefix of the clients' keys")
+	prefix   = flag.String("prefix", "k", "prefix of the clients' keys; it also selects the checkpoint to fill or verify")
 	sections = flag.Int("sections", 100, "number of sections to fill or verify")
 	endpoint = flag.String("endpoint", "", "URL of the etcd member")
 	shared   = flag.Bool("shared", false, "all etcd or kv clients share one connection")

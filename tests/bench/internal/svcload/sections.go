@@ -15,7 +15,7 @@ import (
 func forEachSection(ctx context.Context, f func(ctx context.Context, c *ckpt.Checkpoint, name string, content []byte) error) error {
 	err := inParallel(func(client int) error {
 		connecting.Lock()
-		c, err := openCheckpoint(ctx, "state", ckpt.Attributes{Sections: *sections, SectionBytes: *size})
+		c, err := openCheckpoint(ctx, "state."+*prefix, ckpt.Attributes{Sections: *sections, SectionBytes: *size})
 		connecting.Unlock()
 		content := make([]byte, *size)
 		for i := client; i < *sections && err == nil; i += *clients {
