@@ -151,6 +151,13 @@ func TestOKToStop(t *testing.T) {
 			c.Device, c.Expected, c.Needed, c.Nodes[0].Device, c.Nodes[1].Device = &QuorumDevice{Votes: 1}, 3, 2, state, state
 		}
 	}
+	failed := func(durable string) func(*Cluster) {
+		return func(c *Cluster) {
+			for i, state := range []string{"running", "running", "failed"} {
+				c.Nodes[i].keys["runtime.components.kv.state"], c.Nodes[i].keys["service.kv.durable"] = state, durable
+			}
+		}
+	}
 	tie := keys("runtime.votequorum.atb_type", "1", "runtime.votequorum.lowest_node_id", "1")
 	for name, x := range map[string]struct {
 		nodes  int
@@ -169,6 +176,8 @@ func TestOKToStop(t *testing.T) {
 		"tie is lost":        {2, []uint32{1}, tie, "Only 1 of 2 votes"},
 		"custom provider":    {3, []uint32{1}, func(c *Cluster) { c.Expected = 0 }, "cannot be predicted"},
 		"last replica":       {3, []uint32{1}, keys("runtime.components.kv.state", "running"), "its state would be lost"},
+		"failed on disk":     {3, []uint32{1}, failed("yes"), "half of its 3 replicas"},
+		"failed in memory":   {3, []uint32{1}, failed("no"), ""},
 		"ephemeral service":  {3, []uint32{1}, keys("runtime.components.openais_lck.state", "running"), ""},
 		"replica of another": {3, []uint32{2}, keys("runtime.components.kv.state", "running"), ""},
 	} {

@@ -129,17 +129,34 @@ func (c *Cluster) predictServices(v *StopVerdict, stay []*Node) {
 		serving := slices.DeleteFunc(slices.Clone(all), func(n *Node) bool {
 			return !slices.Contains(stay, n) || n.keys[strings.Replace(problem.Pattern, "*", name, 1)] != ""
 		})
-		switch {
+		switch voters := c.voters(name, all); {
 		case len(serving) == 0 && all[0].keys["service."+name+".durable"] == "yes":
 			v.refuse("No other node serves %s. Its state would stay on disk, but be unavailable.", name)
 		case len(serving) == 0:
 			v.refuse("No other node serves %s, so its state would be lost.", name)
-		case 2*len(serving) < len(all):
-			v.refuse("Service %s would lose more than half of its %d replicas at once, and wait for them.", name, len(all))
+		case 2*len(serving) < voters:
+			v.refuse("Service %s would lose more than half of its %d replicas at once, and wait for them.", name, voters)
 		default:
 			v.note("Service %s keeps %d of %d replicas.", name, len(serving), len(all))
 		}
 	}
+}
+
+// voters estimates the voters of a service. A durable one keeps those whose process has failed, or whose node is down. The
+// latter matter only with the former, because the prediction of the quorum covers them otherwise.
+func (c *Cluster) voters(service string, running []*Node) int {
+	failed, down := 0, 0
+	for _, n := range c.Nodes {
+		if _, loaded := n.keys["runtime.components."+service+".state"]; !n.Member {
+			down++
+		} else if loaded && !slices.Contains(running, n) {
+			failed++
+		}
+	}
+	if failed == 0 || running[0].keys["service."+service+".durable"] != "yes" {
+		return len(running)
+	}
+	return len(running) + failed + down
 }
 
 func (v *StopVerdict) text(w io.Writer, c *Cluster) {
