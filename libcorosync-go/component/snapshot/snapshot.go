@@ -17,7 +17,7 @@ func Marshal(v any) ([]byte, error) {
 	}
 	live := reflect.ValueOf(v)
 	data, err := json.Marshal(v) // it refuses cycles, which the other steps would follow
-	if err != nil || verify(live, data) == nil {
+	if err != nil || make(plainness).plain(live) || verify(live, data) == nil {
 		return data, err
 	}
 	if data, err = json.Marshal(new(escaper).copy(live).Interface()); err == nil {
