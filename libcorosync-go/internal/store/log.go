@@ -42,8 +42,7 @@ type Log struct {
 	grouping             bool
 	recency              [2]uint64
 	imageBytes, logBytes int
-	images               int       // that are queued or being written
-	busySince            time.Time // start of the commit that runs
+	images               int // that are queued or being written
 
 	// The rest belongs to Run.
 	db      *bolt.DB
@@ -158,14 +157,11 @@ func (l *Log) SetRecency(ring, session uint64) {
 	}
 }
 
-// Busy returns how long the present commit has been running.
-func (l *Log) Busy() time.Duration {
+// Size returns the bytes of the image and the records.
+func (l *Log) Size() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.busySince.IsZero() {
-		return 0
-	}
-	return time.Since(l.busySince)
+	return l.imageBytes + l.logBytes
 }
 
 func (l *Log) write(queue []operation, recency [2]uint64) error {
@@ -198,7 +194,6 @@ func (l *Log) write(queue []operation, recency [2]uint64) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	defer l.setBusy(time.Time{})
 	l.remember(f)
 	return l.journal.write(l.path, f)
 }
@@ -219,16 +214,11 @@ func (l *Log) remember(f frame) {
 func (l *Log) begin() error {
 	now := time.Now()
 	if now.Sub(l.checked) > spaceInterval {
-		var fs unix.Statfs_t
-		if unix.Statfs(l.path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
-			return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
-		}
-		if err := errors.Join(checkFile(l.file, l.size), checkFile(l.journal.file, journalSize)); err != nil {
+		if err := errors.Join(checkSpace(l.path), checkFile(l.file, l.size), checkFile(l.journal.file, journalSize)); err != nil {
 			return err
 		}
 		l.checked = now
 	}
-	l.setBusy(now)
 	l.unsealed = true
 	return nil
 }
@@ -298,7 +288,6 @@ func (l *Log) transact(queue []operation, recency [2]uint64) error {
 	if err := l.begin(); err != nil {
 		return err
 	}
-	defer l.setBusy(time.Time{})
 	if err := l.prepareJournal(); err != nil {
 		return err
 	}
@@ -325,10 +314,12 @@ func (l *Log) transact(queue []operation, recency [2]uint64) error {
 	return err
 }
 
-func (l *Log) setBusy(since time.Time) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.busySince = since
+func checkSpace(path string) error {
+	var fs unix.Statfs_t
+	if unix.Statfs(path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
+		return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)
+	}
+	return nil
 }
 
 // continueImage writes some chunks. With the last one, the image replaces all that came before it.

@@ -83,8 +83,6 @@ func (l *Log) seal() error {
 			return err
 		}
 	}
-	l.setBusy(time.Now())
-	defer l.setBusy(time.Time{})
 	l.unsealed = false
 	return l.journal.write(l.path, frame{recency: l.head.Recency})
 }
