@@ -8,10 +8,11 @@ import (
 )
 
 const (
-	// defaultCatchUp is Limits.CatchUp. While all nodes are present, only what may be in flight when one leaves is kept: these
-	// fractions of it, for a state on disk and in memory.
-	defaultCatchUp              = 64 << 20
-	durableShare, inMemoryShare = 4, 64
+	// defaultCatchUp is Limits.CatchUp. A large durable state raises it to 1/stateShare of its size, up to maxGrowth times.
+	defaultCatchUp        = 16 << 20
+	stateShare, maxGrowth = 6, 4
+	// While all nodes are present, a state in memory keeps 1/inFlightShare of it: what may be in flight when one leaves.
+	inFlightShare = 16
 	// eventCost is about the memory that a kept event takes besides its change.
 	eventCost = 160
 )
@@ -54,14 +55,14 @@ func (r *recent) shrink(limit int) {
 // limitRecent keeps as many events as another node may come to need.
 func (m *Machine) limitRecent() {
 	p, limit := m.plan, m.options.Limits.CatchUp
-	switch {
+	absent := len(without(p.record.Holders, union(p.election.present, p.session.Idle))) > 0
+	switch log, sized := m.options.Log.(interface{ Size() int }); {
 	case !m.third || len(m.configured) == 1 && len(m.members) == 1:
 		limit = 0
-	case m.options.Log != nil && len(m.receivers) > 0, len(without(p.record.Holders, union(p.election.present, p.session.Idle))) > 0:
-	case m.options.Log != nil:
-		limit /= durableShare
-	default:
-		limit /= inMemoryShare
+	case sized && (absent || len(m.receivers) > 0):
+		limit = min(max(limit, log.Size()/stateShare), maxGrowth*limit)
+	case m.options.Log == nil && !absent:
+		limit /= inFlightShare
 	}
 	m.recent.limit = limit
 	m.recent.shrink(limit)

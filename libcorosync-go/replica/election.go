@@ -132,7 +132,8 @@ func (e *election) covers(s Session, best *report) bool {
 // assess finds out what the service must wait for, and what it has lost.
 func (e *election) assess(p *plan, ambiguous bool) {
 	// An incomplete picture: the records do not explain the copies, or too few nodes still have theirs.
-	incomplete := ambiguous || p.best.copy.number > e.known.Highest() || e.known.Durable && e.known.Highest() == 0
+	incomplete := ambiguous || p.best.copy.number > e.known.Highest() ||
+		e.known.Highest() == 0 && (e.known.Durable || e.any(has(flagDamaged)))
 	for _, s := range e.sessions() {
 		if !e.succeeds(s) {
 			p.missing, incomplete = union(p.missing, e.absent(s.Voters)), true

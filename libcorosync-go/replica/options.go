@@ -41,7 +41,8 @@ type Store interface {
 
 // Limits are in bytes. Zero selects the default.
 type Limits struct {
-	// CatchUp bounds the applied changes that are kept for a node that is absent.
+	// CatchUp bounds the applied changes that are kept for a node that is absent. If the Log has a method Size that
+	// returns its bytes as an int, a large state keeps up to four times as much.
 	CatchUp int
 	// Unstored bounds the records that wait for the disk. Beyond it, they are replaced by an image once the disk responds.
 	Unstored int
