@@ -7,7 +7,7 @@ import (
 )
 
 func TestRuleWithLargerBounds(t *testing.T) {
-	checkRule(t, "-O2",
+	checkRule(t, "primary.pml", "-O2",
 		"NODES=3 SESSIONS=2 DURABLE=1",
 		"NODES=3 SERVERS=2 SESSIONS=3",
 		"NODES=3 SERVERS=2 SESSIONS=3 DURABLE=3",
@@ -16,5 +16,13 @@ func TestRuleWithLargerBounds(t *testing.T) {
 		"NODES=4 SERVERS=3 SESSIONS=2",
 		"NODES=5 SERVERS=3 SESSIONS=2",
 		"NODES=3 SESSIONS=3",
+	)
+}
+
+func TestMajorityRuleWithLargerBounds(t *testing.T) {
+	checkRule(t, "majority.pml", "-O2",
+		"SESSIONS=2 FAULTS=3",
+		"SESSIONS=2 FAULTS=2 SILENT=1",
+		"NODES=5 SESSIONS=1 FAULTS=1",
 	)
 }

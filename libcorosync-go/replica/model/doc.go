@@ -1,5 +1,5 @@
-// Package model holds primary.pml, a Promela model of the primary-component rule of package replica, and the test
-// that checks it with spin. It has no API. docs/replication.md explains the rule.
+// Package model holds Promela models of the primary-component rule of package replica, and the tests that check them
+// with spin. It has no API. docs/replication.md explains the rule. The next two sections describe primary.pml.
 //
 // # Properties
 //
@@ -23,4 +23,20 @@
 // The search is exhaustive up to the number of sessions and nodes in the test's table. The model does not cover lost
 // or damaged voting records, changes of the nodelist or of durability, forced primaries, quorate rings that do not
 // intersect (two_node), or protocol 1.
+//
+// # Majority commits
+//
+// majority.pml models a durable service under protocol 3. A majority establishes a session and commits a write, and the
+// other disks lag. A node that is down can lose its voting record, any suffix of its log, or both.
+//
+//   - singlePrimary: unless all nodes are present, an election succeeds only with knowledge of the latest established session.
+//   - keepsAcknowledgedWrite: no history without an acknowledged write wins while a copy has it, even a damaged one.
+//   - majorityContinues: without faults of disks, no majority waits.
+//   - neverDiscardsAsPrefix: if such a history does win, its lineage does not claim to contain a copy that has the write.
+//     This replaces the first two with SILENT, where a log can lose a suffix, or a disk return to a backup, without a trace.
+//
+// Rounds run one after another. The tracked write is acknowledged in the session that delivers it. All of three or five
+// nodes are voters in every session, as they are while the service is loaded on all and quorum needs a majority. The model
+// does not cover changes of the voters, ties, two processes on one node, a record that is only in memory, a partly stored
+// catch-up, foreign histories, or forced primaries.
 package model

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// verify searches the state space of the model with the given macros, and returns the verifier's report.
-func verify(t *testing.T, macros, optimization string) string {
+// verify searches the state space of a model with the given macros, and returns the verifier's report.
+func verify(t *testing.T, file, macros, optimization string) string {
 	t.Helper()
 	for _, program := range []string{"spin", "gcc"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -20,19 +20,41 @@ func verify(t *testing.T, macros, optimization string) string {
 		}
 	}
 	dir := t.TempDir()
-	model, err := os.ReadFile("primary.pml")
+	model, err := os.ReadFile(file)
 	if err == nil {
-		err = os.WriteFile(filepath.Join(dir, "primary.pml"), model, 0o644)
+		err = os.WriteFile(filepath.Join(dir, file), model, 0o644)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	var output []byte
 	for _, command := range []string{
-		"spin -D" + strings.ReplaceAll(macros, " ", " -D") + " -a primary.pml",
+		"spin -D" + strings.ReplaceAll(macros, " ", " -D") + " -a " + file,
 		"gcc " + optimization + " -w -DSAFETY -DNOREDUCE -DMEMLIM=2048 -o pan pan.c",
 		"./pan -n -w22",
-	} {
+	})
+}
+
+func TestMajorityRule(t *testing.T) {
+	checkRule(t, "majority.pml", "-O1", "SESSIONS=2 FAULTS=1")
+	checkRule(t, "majority.pml", "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
+}
+
+func TestMajorityMutantsFail(t *testing.T) {
+	checkMutants(t, "majority.pml", []mutant{
+		{"MUTANT_BLANK_NODE_VOTES", "singlePrimary"},
+		{"MUTANT_DAMAGED_COPY_COUNTS", "keepsAcknowledgedWrite"},
+		{"MUTANT_SHORTEST_COPY_WINS", "keepsAcknowledgedWrite"},
+		{"MUTANT_MINORITY_COMMITS", "keepsAcknowledgedWrite"},
+		{"MUTANT_LAST_AT_ACCEPTANCE", "majorityContinues"},
+		{"MUTANT_NO_CUT SILENT=1", "neverDiscardsAsPrefix"},
+	})
+}
+
+type mutant struct{ macros, property string }
+
+func checkMutants(t *testing.T, file string, mutants []mutant) {
+	for _, mutant := range mutants {
 		args := strings.Fields(command)
 		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
 		cmd.Dir = dir
@@ -48,12 +70,12 @@ var (
 	storedStates = regexp.MustCompile(`\S+ states, stored`)
 )
 
-func checkRule(t *testing.T, optimization string, bounds ...string) {
+func checkRule(t *testing.T, file, optimization string, bounds ...string) {
 	for _, macros := range bounds {
 		t.Run(macros, func(t *testing.T) {
-			report := verify(t, macros, optimization)
+			report := verify(t, file, macros, optimization)
 			if !strings.Contains(report, "errors: 0\n") || incomplete.MatchString(report) {
-				t.Fatalf("the head of primary.pml shows how to print a counterexample\n%s", report)
+				t.Fatalf("the head of %s shows how to print a counterexample\n%s", file, report)
 			}
 			t.Log(storedStates.FindString(report))
 		})
@@ -61,7 +83,7 @@ func checkRule(t *testing.T, optimization string, bounds ...string) {
 }
 
 func TestRule(t *testing.T) {
-	checkRule(t, "-O1",
+	checkRule(t, "primary.pml", "-O1",
 		"NODES=3 SESSIONS=2",
 		"NODES=3 SESSIONS=2 DURABLE=7",
 		"NODES=3 SERVERS=2 SESSIONS=2",
@@ -71,7 +93,7 @@ func TestRule(t *testing.T) {
 
 // Each part of the rule is necessary, and the properties are strong enough to show that.
 func TestMutantsFail(t *testing.T) {
-	for _, mutant := range []struct{ macros, property string }{
+	checkMutants(t, "primary.pml", []mutant{
 		{"MUTANT_LATEST_RING_WINS", "keepsAcknowledgedWrite"},
 		{"MUTANT_NO_ATTEMPTS", "singlePrimary"},
 		{"MUTANT_NO_HISTORY_CHECK", "keepsAcknowledgedWrite"},
@@ -80,7 +102,7 @@ func TestMutantsFail(t *testing.T) {
 		{"MUTANT_TIE_AFTER_RESTART SERVERS=2", "singlePrimary"},
 	} {
 		t.Run(mutant.macros, func(t *testing.T) {
-			report := verify(t, mutant.macros+" PROPERTY="+mutant.property, "-O0")
+			report := verify(t, file, mutant.macros+" PROPERTY="+mutant.property, "-O0")
 			if !strings.Contains(report, "assertion violated "+mutant.property) {
 				t.Errorf("%s is not violated:\n%s", mutant.property, report)
 			}
