@@ -32,29 +32,7 @@ func verify(t *testing.T, file, macros, optimization string) string {
 		"spin -D" + strings.ReplaceAll(macros, " ", " -D") + " -a " + file,
 		"gcc " + optimization + " -w -DSAFETY -DNOREDUCE -DMEMLIM=2048 -o pan pan.c",
 		"./pan -n -w22",
-	})
-}
-
-func TestMajorityRule(t *testing.T) {
-	checkRule(t, "majority.pml", "-O1", "SESSIONS=2 FAULTS=1")
-	checkRule(t, "majority.pml", "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
-}
-
-func TestMajorityMutantsFail(t *testing.T) {
-	checkMutants(t, "majority.pml", []mutant{
-		{"MUTANT_BLANK_NODE_VOTES", "singlePrimary"},
-		{"MUTANT_DAMAGED_COPY_COUNTS", "keepsAcknowledgedWrite"},
-		{"MUTANT_SHORTEST_COPY_WINS", "keepsAcknowledgedWrite"},
-		{"MUTANT_MINORITY_COMMITS", "keepsAcknowledgedWrite"},
-		{"MUTANT_LAST_AT_ACCEPTANCE", "majorityContinues"},
-		{"MUTANT_NO_CUT SILENT=1", "neverDiscardsAsPrefix"},
-	})
-}
-
-type mutant struct{ macros, property string }
-
-func checkMutants(t *testing.T, file string, mutants []mutant) {
-	for _, mutant := range mutants {
+	} {
 		args := strings.Fields(command)
 		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
 		cmd.Dir = dir
@@ -100,7 +78,29 @@ func TestMutantsFail(t *testing.T) {
 		{"MUTANT_EPOCH_ON_ACCEPT", "keepsAcknowledgedWrite"},
 		{"MUTANT_TIE_WITHOUT_SUCCESSION SERVERS=2", "singlePrimary"},
 		{"MUTANT_TIE_AFTER_RESTART SERVERS=2", "singlePrimary"},
-	} {
+	})
+}
+
+func TestMajorityRule(t *testing.T) {
+	checkRule(t, "majority.pml", "-O1", "SESSIONS=2 FAULTS=1")
+	checkRule(t, "majority.pml", "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
+}
+
+func TestMajorityMutantsFail(t *testing.T) {
+	checkMutants(t, "majority.pml", []mutant{
+		{"MUTANT_BLANK_NODE_VOTES", "singlePrimary"},
+		{"MUTANT_DAMAGED_COPY_COUNTS", "keepsAcknowledgedWrite"},
+		{"MUTANT_SHORTEST_COPY_WINS", "keepsAcknowledgedWrite"},
+		{"MUTANT_MINORITY_COMMITS", "keepsAcknowledgedWrite"},
+		{"MUTANT_LAST_AT_ACCEPTANCE", "majorityContinues"},
+		{"MUTANT_NO_CUT SILENT=1", "neverDiscardsAsPrefix"},
+	})
+}
+
+type mutant struct{ macros, property string }
+
+func checkMutants(t *testing.T, file string, mutants []mutant) {
+	for _, mutant := range mutants {
 		t.Run(mutant.macros, func(t *testing.T) {
 			report := verify(t, file, mutant.macros+" PROPERTY="+mutant.property, "-O0")
 			if !strings.Contains(report, "assertion violated "+mutant.property) {
