@@ -135,6 +135,10 @@ func (l *ledger) tamper(n *serviceNode, change func()) {
 	l.destroyed = l.destroyed.union(l.lostBy(change))
 	l.tampered = append(l.tampered, n)
 	l.erased = l.erased || !slices.ContainsFunc(l.s.nodes, func(o *serviceNode) bool { return o.dir.record.Last.Number > 0 || o.dir.record.Damaged })
+	stored := slices.DeleteFunc(l.s.loaded(), func(o *serviceNode) bool { return o.dir.blank() })
+	if l.s.plan.State == stateMemory && n.dir.blank() && 2*len(stored) <= l.s.files.listed() { // to them it is a first start
+		l.mayDiverge("in memory, a quorum of blank disks")
+	}
 	healthy := slices.DeleteFunc(l.s.loaded(), func(o *serviceNode) bool { return slices.Contains(l.tampered, o) })
 	if l.planted && 2*len(healthy) <= len(l.s.loaded()) {
 		l.mayDiverge("foreign copy, no healthy majority")

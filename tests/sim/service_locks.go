@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -30,6 +31,7 @@ type ownership struct {
 	node     *serviceNode
 	lock     uint32
 	token    uint64
+	members  []uint32      // of the session that has granted it
 	deadline time.Duration // on the node's clock
 	until    clock.Instant
 }
@@ -60,7 +62,7 @@ func (c *lockClient) answer(answer []byte) {
 		return
 	}
 	if tag, lock := decodeChange(answer); tag == tagLock {
-		c.grant = &ownership{node: c.p.node, lock: lock, token: c.p.machine.Token()}
+		c.grant = &ownership{node: c.p.node, lock: lock, token: c.p.machine.Token(), members: c.p.core.Cluster().Members}
 		c.notify()
 	}
 }
@@ -116,7 +118,8 @@ func (k *lockChecker) begin(o *ownership) {
 	if overlap := -k.s.since(previous.until); overlap > 0 {
 		k.s.violate("owners", "%v gets lock %d, which %v owns for another %v", o.node, o.lock, previous.node, overlap)
 	}
-	if o.token <= previous.token && (!k.recordsFailed || !k.clocksFailed) {
+	recorded := !k.recordsFailed && slices.ContainsFunc(o.members, func(id uint32) bool { return slices.Contains(previous.members, id) })
+	if o.token <= previous.token && (recorded || !k.clocksFailed) {
 		k.s.violate("token", "%v gets lock %d with token %x after %x", o.node, o.lock, o.token, previous.token)
 	}
 }
