@@ -159,7 +159,7 @@ func (m *Machine) extend(h *image, keep int, events []entry) error {
 	if s != h.stamp {
 		return errSuffix
 	}
-	m.keepUnapplied(h, common)
+	m.keepUnapplied(h, common, true)
 	lost := m.stamp != h.stamp && m.reliedOn()
 	m.detached = m.detached || keep < m.placed && m.options.Log != nil // a log cannot be truncated
 	m.held = slices.Concat(m.held[:keep], events, m.held[m.old:])

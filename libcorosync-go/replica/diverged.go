@@ -3,6 +3,7 @@ package replica
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 )
 
@@ -19,14 +20,14 @@ func (h *image) contains(session, position uint64) bool {
 // keepDiverged saves what this member has, unless it is known to be a prefix of the history that replaces it.
 func (m *Machine) keepDiverged(h *image) error {
 	if m.tip == 0 || m.options.Ephemeral || h.contains(m.tip, m.tipAt) {
-		m.keepUnapplied(h, 0)
+		m.keepUnapplied(h, 0, false)
 		return nil
 	}
 	snapshot, err := m.stream()
 	if err == nil && m.options.Store == nil {
 		err = m.options.Env.SetAside(snapshot)
 	} else if err == nil {
-		m.keepUnapplied(h, 0)
+		m.keepUnapplied(h, 0, false)
 		m.suspendLog()
 		m.options.Store.SaveSnapshot(snapshot)
 	}
@@ -37,15 +38,16 @@ func (m *Machine) keepDiverged(h *image) error {
 }
 
 // keepUnapplied saves the placed changes after the first common events, if another member may have acknowledged them.
-// docs/replication.md specifies the format.
-func (m *Machine) keepUnapplied(h *image, common int) {
+// differ says that the history is known to have others in their place. docs/replication.md specifies the format.
+func (m *Machine) keepUnapplied(h *image, common int, differ bool) {
 	if m.options.Store == nil || m.options.Ephemeral {
 		return
 	}
 	var text []byte
+	differ = differ && !h.contains(m.loggedSession, math.MaxUint64)
 	for i := common; i < m.placed; i++ {
 		e, position := &m.held[i], m.stamp.Events-uint64(m.old)+uint64(i)+1
-		if e.kind == kindChange && !h.contains(m.loggedSession, position) {
+		if e.kind == kindChange && (differ || !h.contains(m.loggedSession, position)) {
 			text = fmt.Appendf(text, "change %d node %d bytes %d\n%s\n", position, e.client.Node, len(e.change), e.change)
 		}
 	}
