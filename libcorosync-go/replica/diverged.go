@@ -47,7 +47,8 @@ func (m *Machine) keepUnapplied(h *image, common int, differ bool) {
 	differ = differ && !h.contains(m.loggedSession, math.MaxUint64)
 	for i := common; i < m.placed; i++ {
 		e, position := &m.held[i], m.stamp.Events-uint64(m.old)+uint64(i)+1
-		if e.kind == kindChange && (differ || !h.contains(m.loggedSession, position)) {
+		unnamed := m.recovered && e.token>>tokenBits > m.marked.holds // the log ends before it names the event's session
+		if e.kind == kindChange && (differ || unnamed || !h.contains(m.loggedSession, position)) {
 			text = fmt.Appendf(text, "change %d node %d bytes %d\n%s\n", position, e.client.Node, len(e.change), e.change)
 		}
 	}
