@@ -7,27 +7,27 @@ const (
 
 // replicationMutants break leases, fencing, durability and the comparison of copies.
 var replicationMutants = []codeMutant{
-	{name: "locks are released before the lease ends", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+	{name: "locks are released before the lease ends", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"	return l.ends[by], true\n", "	if MUTANT {\n		return now, true\n	}\n	return l.ends[by], true\n"}}},
-	{name: "leases have no grace period", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+	{name: "leases have no grace period", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"now >= end+LeaseGrace", "now >= end+LeaseGrace || MUTANT && now >= end"}}},
-	{name: "a lease outlasts its heartbeat", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+	{name: "a lease outlasts its heartbeat", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"	end := beat.Sent + beat.Duration\n", "	end := beat.Sent + beat.Duration\n	if MUTANT {\n		end += 2 * renewInterval\n	}\n"}}},
-	{name: "unknown leases are not awaited", file: dirMember + "lease.go", seeds: 300, plan: "leases", edits: []edit{
+	{name: "unknown leases are not awaited", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"now >= l.resumeAt", "(now >= l.resumeAt || MUTANT)"}}},
-	{name: "the fencing gate opens at any response", file: dirMember + "gate.go", seeds: 300, plan: "fenced", edits: []edit{
+	{name: "the fencing gate opens at any response", file: dirMember + "gate.go", seeds: 1000, plan: "fenced", edits: []edit{
 		{`g.reason = reason; reason == ""`, `g.reason = reason; reason == "" || MUTANT`}}},
-	{name: "a failed agent counts as fencing", file: "../lcr/fencecore/attempt.go", seeds: 1000, slow: true, plan: "fenced", edits: []edit{
+	{name: "a failed agent counts as fencing", file: "../lcr/fencecore/attempt.go", seeds: 5000, slow: true, plan: "fenced", edits: []edit{
 		{"a.run = 0; err == nil", "a.run = 0; err == nil || MUTANT"}}},
-	{name: "changes are confirmed before the flush", file: dirReplica + "log.go", seeds: 300, plan: "durable", edits: []edit{
+	{name: "changes are confirmed before the flush", file: dirReplica + "log.go", seeds: 1000, plan: "durable", edits: []edit{
 		{"m.options.Log == nil {\n		m.storedIndex = m.count", "m.options.Log == nil || MUTANT {\n		m.storedIndex = m.count"}}},
-	{name: "one disk commits a change", file: dirReplica + "commit.go", seeds: 1000, slow: true, plan: "durable", edits: []edit{
+	{name: "one disk commits a change", file: dirReplica + "commit.go", seeds: 5000, slow: true, plan: "durable", edits: []edit{
 		{"	majority := len(voters)/2 + 1\n", "	majority := len(voters)/2 + 1\n	if MUTANT {\n		majority = 1\n	}\n"}}},
-	{name: "a copy is a prefix at any position", file: dirReplica + "diverged.go", seeds: 300, plan: "diverging", edits: []edit{
+	{name: "a copy is a prefix at any position", file: dirReplica + "diverged.go", seeds: 1000, plan: "diverging", edits: []edit{
 		{"cut && position > end", "cut && position > end && !MUTANT"}}},
-	{name: "a copy of any session is a prefix", file: dirReplica + "diverged.go", seeds: 300, plan: "diverging", edits: []edit{
+	{name: "a copy of any session is a prefix", file: dirReplica + "diverged.go", seeds: 1000, plan: "diverging", edits: []edit{
 		{"slices.Contains(h.lineage, session)", "(slices.Contains(h.lineage, session) || MUTANT)"}}},
-	{name: "the shortest copy wins", file: dirReplica + "election.go", seeds: 300, plan: "durable", edits: []edit{
+	{name: "the shortest copy wins", file: dirReplica + "election.go", seeds: 1000, plan: "durable", edits: []edit{
 		{"peers, r.copy.placed.Events,", "peers, r.copy.placed.Events ^ uint64(flagIf(MUTANT, 0xff)),"}}},
 }
 

@@ -136,7 +136,6 @@ func (p *process) turnEnd() {
 		return
 	}
 	p.machine.Proceed()
-	p.noteRecency()
 	p.countPaths()
 	if p.s.opt.Log != nil && p.logged != p.status() {
 		p.logged = p.status()

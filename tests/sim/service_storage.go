@@ -100,6 +100,7 @@ func (p *process) writeLog(apply func()) {
 	p.recency = recency
 	p.logQueue.add(func() {
 		apply()
+		p.noteRecency()
 		p.file.recency = *recency
 	}, func() {
 		p.stored = call
