@@ -68,6 +68,7 @@ func TestLostJournalTailKeepsIntactCopy(t *testing.T) {
 	d := startDurableCluster(t, 3)
 	d.Node(3).Kill()
 	d.awaitStatus(1, "state running\n", "members 2\n")
+	d.verify(1, 2) // the damaged copy keeps the beginning of this session
 	lost := []string{d.write(1), d.write(1), d.write(1)}
 	d.powerCut(1, 2, 3)
 	d.damage(2, "*.journal", func(b []byte) {
