@@ -16,9 +16,6 @@ func WhileStarting(ctx context.Context, attempt func() error) error {
 	return call.WhileStarting(ctx, attempt)
 }
 
-// Pause waits for d. If ctx ends first, it returns the error of ctx.
-func Pause(ctx context.Context, d time.Duration) error { return call.Pause(ctx, d) }
-
 // Printable replaces the characters that a terminal would interpret.
 func Printable(text string) string { return printable.Text(text) }
 
