@@ -29,17 +29,18 @@ type recent struct {
 	bytes, limit int
 }
 
-// step is an event and the stamp before it.
+// step is an event and the end of the history before it.
 type step struct {
 	entry
-	before Stamp
+	before   Stamp
+	previous label
 }
 
 // add is called before the state gets the event, because the state may change its bytes.
-func (r *recent) add(e *entry, before Stamp) {
+func (r *recent) add(e *entry, before Stamp, previous label) {
 	cost := eventCost + len(e.change)
 	if r.shrink(r.limit - cost); cost <= r.limit {
-		s := step{*e, before}
+		s := step{*e, before, previous}
 		s.change = bytes.Clone(e.change)
 		r.events, r.bytes = append(r.events, s), r.bytes+cost
 	}
@@ -70,21 +71,21 @@ func (m *Machine) limitRecent() {
 
 // steps returns the events that lead to the beginning of the session, and a last step with the stamp there.
 func (m *Machine) steps() []step {
-	steps, s := slices.Clip(m.recent.events), m.applied
+	steps, s, l := slices.Clip(m.recent.events), m.applied, m.lastApplied
 	for i := range m.old {
-		steps, s = append(steps, step{m.held[i], s}), s.add(&m.held[i])
+		steps, s, l = append(steps, step{m.held[i], s, l}), s.add(&m.held[i]), m.held[i].label()
 	}
 	if s != m.stamp { // an earlier release has sent them, without the stamp of its state
 		steps = nil
 	}
-	return append(steps, step{before: m.stamp})
+	return append(steps, step{before: m.stamp, previous: l})
 }
 
 // resumeAt returns the first step that a receiver lacks, or -1 if it needs an image. Equal stamps prove that what it keeps is
 // a prefix of this history.
 func (m *Machine) resumeAt(steps []step, r *report) int {
-	find := func(s Stamp) int {
-		if i := s.Events - steps[0].before.Events; i < uint64(len(steps)) && steps[i].before == s {
+	find := func(s Stamp, last label) int {
+		if i := s.Events - steps[0].before.Events; i < uint64(len(steps)) && steps[i].before == s && steps[i].previous.matches(last) {
 			return int(i)
 		}
 		return -1
@@ -95,12 +96,7 @@ func (m *Machine) resumeAt(steps []step, r *report) int {
 		m.plan.renumber && r.applied != m.applied {
 		return -1
 	}
-	if i := find(r.copy.placed); i > 0 && steps[i-1].token == r.copy.token {
-		return i
-	} else if i > 0 && m.options.Ephemeral && r.copy.token != 0 { // it may have applied events that have new tokens here
-		return -1
-	}
-	return find(r.applied)
+	return max(find(r.copy.placed, r.copy.last), find(r.applied, r.lastApplied))
 }
 
 // suffix returns the stream that brings lagging receivers up to date, or nil, and whether others need an image. The stream
@@ -191,7 +187,7 @@ func (m *Machine) rejoined() {
 
 // adoptLineage describes this copy as the primary's, once it has the same events.
 func (m *Machine) adoptLineage(h *image) {
-	m.identity, m.cuts, m.lastToken = h.placement.identity, h.placement.cuts, h.placement.lastToken
+	m.identity, m.cuts, m.lastPlaced = h.placement.identity, h.placement.cuts, h.placement.lastPlaced
 	m.logPlacement(false)
 	m.descendFrom(h.lineage) // for release 1bd4f04, which reads no notes
 	m.lineage, m.loggedSession = h.lineage, h.session

@@ -482,14 +482,14 @@ func (m *Machine) apply(n int) {
 		if replay := m.protocol == 0; !replay && (!m.third || e.token == 0 && e.protocol == 2) {
 			e.token = m.tokenAt(i) // as members of earlier releases do
 		}
-		m.recent.add(e, m.applied)
+		m.recent.add(e, m.applied, m.lastApplied)
 		if m.applied = m.applied.add(e); i >= m.old {
 			m.stamp = m.applied
 		} else if i == m.old-1 && m.applied != m.stamp { // see steps
 			m.applied = m.stamp
 			m.recent.shrink(0)
 		}
-		m.applying, m.token = e, e.token
+		m.applying, m.token, m.lastApplied = e, e.token, e.label()
 		if m.one(e); i == m.old-1 {
 			m.rejoined()
 		}

@@ -70,7 +70,7 @@ func (m *Machine) logPlaced() {
 		}
 		m.next.assign(e)
 	}
-	m.placed, m.lastToken = m.placed+1, e.token
+	m.placed, m.lastPlaced = m.placed+1, e.label()
 	m.logEvent(e, uint64(m.placed))
 }
 
@@ -113,7 +113,7 @@ func (m *Machine) replayEvent(e entry, unapplied uint64) {
 		m.next.assign(&e)
 	}
 	m.held, m.bytes = append(m.held, e), m.bytes+len(e.change)
-	m.placed, m.lastToken = len(m.held), e.token
+	m.placed, m.lastPlaced = len(m.held), e.label()
 	m.applyAllBut(unapplied)
 }
 
@@ -126,7 +126,8 @@ func (m *Machine) applyAllBut(unapplied uint64) {
 // note encodes the placement of an image, and the numbering of its events.
 func (h *image) note() entry {
 	p := h.placement
-	b := appendCuts(appendNumbers(p.applied.append(h.stamp.append(nil)), p.identity, p.lastToken, p.tipAt), p.cuts)
+	b := appendCuts(appendNumbers(p.applied.append(h.stamp.append(nil)), p.identity, p.tipAt), p.cuts)
+	b = p.lastApplied.append(p.lastPlaced.append(b))
 	var next numbering
 	for _, e := range h.held {
 		if e.numbering() == next {
@@ -149,7 +150,8 @@ func (h *image) takeNote() bool {
 	if h.held = h.held[1:]; readStamp(&in) != h.stamp { // release 1bd4f04 has passed it on with more events
 		return !in.bad
 	}
-	h.placement = &placement{applied: readStamp(&in), identity: in.u64(), lastToken: in.u64(), tipAt: in.u64(), cuts: readCuts(&in)}
+	h.placement = &placement{applied: readStamp(&in), identity: in.u64(), tipAt: in.u64(), cuts: readCuts(&in)}
+	h.placement.lastPlaced, h.placement.lastApplied = readLabel(&in), readLabel(&in)
 	var next numbering
 	for i := range h.held {
 		if in.u64() != 0 {

@@ -28,13 +28,30 @@ func (m *Machine) Origin() *Origin {
 	return m.applying.origin
 }
 
+// label tells which session has placed an event. A stamp does not cover that, but a state may depend on it.
+type label struct{ token, ring uint64 }
+
+func (e *entry) label() label {
+	if e.origin == nil {
+		return label{}
+	}
+	return label{e.token, e.origin.Ring}
+}
+
+// matches also accepts an event that an earlier release has passed on without its label.
+func (l label) matches(o label) bool { return l == o || l == label{} || o == label{} }
+
+func (l label) append(b []byte) []byte { return appendNumbers(b, l.token, l.ring) }
+
+func readLabel(in *reader) label { return label{in.u64(), in.u64()} }
+
 // placement is what protocol 3 adds to a history.
 type placement struct {
-	identity  uint64 // see Session.History
-	applied   Stamp  // of the state
-	placed    int    // events at the front of held
-	lastToken uint64 // of the last placed event
-	tipAt     uint64 // position of the last applied change
+	identity                uint64 // see Session.History
+	applied                 Stamp  // of the state
+	placed                  int    // events at the front of held
+	lastPlaced, lastApplied label
+	tipAt                   uint64 // position of the last applied change
 	// cuts has the position at which the history left a session, if it continued from a disk. That may have lost
 	// acknowledged changes. It has all of those of the other sessions in the lineage.
 	cuts map[uint64]uint64
@@ -48,11 +65,11 @@ type position struct {
 	identity        uint64
 	number, session uint64 // of the last session whose beginning it has
 	placed          Stamp
-	token           uint64
+	last            label
 }
 
 func (m *Machine) position() position {
-	return position{m.identity, m.marked.holds, m.loggedSession, m.stampAt(m.placed), m.lastToken}
+	return position{m.identity, m.marked.holds, m.loggedSession, m.stampAt(m.placed), m.lastPlaced}
 }
 
 // stampAt returns the stamp of the history with the first n held events.

@@ -22,9 +22,10 @@ type report struct {
 	record     Record
 
 	// The rest belongs to protocol 3.
-	copy    position
-	applied Stamp
-	recall  uint64 // how many applied events the member can send
+	copy        position
+	applied     Stamp
+	lastApplied label
+	recall      uint64 // how many applied events the member can send
 	// vacant is as in Machine.Vacant. unloaded are the nodes whose last member has resigned.
 	vacant, unloaded []uint32
 	abstains         bool // set by an election: the record is not this node's own
@@ -76,7 +77,7 @@ func (r *report) append(b []byte) []byte {
 
 func (r *report) appendPosition(b []byte) []byte {
 	b = r.copy.placed.append(appendNumbers(b, r.copy.identity, r.copy.number, r.copy.session))
-	b = appendNumbers(r.applied.append(appendNumbers(b, r.copy.token)), r.recall)
+	b = appendNumbers(r.lastApplied.append(r.applied.append(r.copy.last.append(b))), r.recall)
 	b = appendList(appendList(b, r.vacant), r.unloaded)
 	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
 		b = appendList(appendNumbers(b, s.History, uint64(flagIf(s.Majority, 1))), s.Idle)
@@ -85,8 +86,9 @@ func (r *report) appendPosition(b []byte) []byte {
 }
 
 func (r *report) readPosition(in *reader) {
-	r.copy = position{identity: in.u64(), number: in.u64(), session: in.u64(), placed: readStamp(in), token: in.u64()}
-	r.applied, r.recall, r.vacant, r.unloaded = readStamp(in), in.u64(), readList[uint32](in), readList[uint32](in)
+	r.copy = position{identity: in.u64(), number: in.u64(), session: in.u64(), placed: readStamp(in), last: readLabel(in)}
+	r.applied, r.lastApplied, r.recall = readStamp(in), readLabel(in), in.u64()
+	r.vacant, r.unloaded = readList[uint32](in), readList[uint32](in)
 	read := func(s *Session) { s.History, s.Majority, s.Idle = in.u64(), in.u64() != 0, readList[uint32](in) }
 	read(&r.record.Last)
 	for i := range r.record.Attempts {

@@ -37,8 +37,8 @@ func (m *Machine) report() *report {
 		return r
 	}
 	v := &m.voting
-	r.record, r.copy, r.applied, r.recall = v.record, m.position(), m.applied, uint64(len(m.recent.events))
-	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastToken>>tokenBits)
+	r.record, r.copy, r.applied, r.lastApplied, r.recall = v.record, m.position(), m.applied, m.lastApplied, uint64(len(m.recent.events))
+	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastPlaced.token>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted)
 	if v.damaged { // it may lack any part of its last session
