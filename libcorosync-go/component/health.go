@@ -65,7 +65,8 @@ func (s *Server) diagnose() (problem, advice string) {
 		return "waiting " + string(waiting), map[replica.Cause]string{
 			replica.LaterState:      "If that state is permanently lost, run: ",
 			replica.NoHistory:       "If the service is new, or its state is permanently lost, run: ",
-			replica.NoIntactCopy:    "Restore a node's state directory, or continue with what is readable: ",
+			replica.NoIntactCopy:    "To continue with what is readable, or with a restored backup, run: ",
+			replica.NotDurable:      "Set that option and restart. To start empty instead, run: ",
 			replica.UnrelatedCopies: "On a node with the right state, run: ",
 		}[cause] + force
 	case s.core.FencingReason() == "" && s.core.Stalled():

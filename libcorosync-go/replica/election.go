@@ -11,7 +11,7 @@ import (
 // Cause says why a service waits.
 type Cause uint8
 
-// The causes. The last two need [Machine.Force].
+// The causes. The last three need [Machine.Force].
 const (
 	// LaterState: a missing node may have a later history.
 	LaterState Cause = iota
@@ -21,6 +21,8 @@ const (
 	NoIntactCopy
 	// UnrelatedCopies: the members have histories with different identities, and none has more copies.
 	UnrelatedCopies
+	// NotDurable: the state is on disk, but no member has been configured to read it.
+	NotDurable
 )
 
 // live reports that the process has run since its last session. It has received all that was committed in it.
@@ -61,7 +63,7 @@ func (e *election) succeedsAll() bool {
 // choose applies the rule for a state that outlives its clients.
 func (e *election) choose(id uint64) plan {
 	highest := e.complete(plan{}, id).session.Number // also above the sessions of other histories
-	e, identity, ambiguous := e.identify()
+	e, identity, ambiguous := e.withoutUnrelated().identify()
 	p := plan{best: e.furthest(), record: e.known}
 	if legacy, continued := e.legacy(); continued {
 		p.best = e.only(func(r *report) bool { return r.stamp == legacy.stamp }).furthest()
@@ -69,7 +71,7 @@ func (e *election) choose(id uint64) plan {
 		if !e.any(has(flagForce)) {
 			return plan{missing: p.missing, cause: p.cause, election: e}
 		}
-		p.missing, p.cause, p.outcome = nil, LaterState, Outcome{Forced: true}
+		p.missing, p.cause, p.outcome = nil, LaterState, Outcome{Forced: true, Empty: p.best.stamp == Stamp{}}
 		highest += forceLead
 	}
 	if p.outcome.Forced || p.outcome.Lost { // no other copy counts any longer
@@ -158,6 +160,8 @@ func (e *election) assess(p *plan, ambiguous bool) {
 		p.cause = UnrelatedCopies
 	case e.destroyed():
 		p.cause = NoIntactCopy
+	case e.known.Last.Majority && !e.any(has(flagDurable)) && p.best.copy.number == 0:
+		p.cause = NotDurable
 	}
 }
 

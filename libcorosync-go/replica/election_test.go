@@ -25,9 +25,12 @@ func TestElection(t *testing.T) {
 	flag := func(f reportFlags) func(*report) { return func(r *report) { r.flags ^= f } }
 	live, damaged, moved, forced := flag(flagRecovered), flag(flagDamaged), flag(flagMoved), flag(flagForce)
 	noLog := func(r *report) { r.copy, r.holds = position{}, 0 }
+	inMemory := func(r *report) { noLog(r); r.flags = flagPositions }
+	nameless := func(r *report) { r.record.Last.History, r.copy.identity = 0, 0 }
 	foreign := func(identity uint64) func(*report) {
 		return func(r *report) {
 			r.record.Last.History, r.record.Last.Number, r.copy.identity, r.copy.number = identity, 99, identity, 99
+			r.record.Last.ID = 990
 		}
 	}
 	ofFive := func(r *report) { r.configured, r.record.Holders, r.record.Last.Voters = five, five, five }
@@ -61,6 +64,8 @@ func TestElection(t *testing.T) {
 		"a cloned disk has no vote":  {ring: three, reports: []*report{disk(1, 8), disk(2, 8, moved)}, missing: ids{3}},
 		"a foreign disk":             {ring: three, reports: []*report{disk(1, 8), disk(2, 7), disk(3, 900, foreign(88))}, voters: three, best: 1},
 		"one of an earlier release":  {ring: three, reports: []*report{disk(1, 8, live), disk(2, 7), disk(3, 900, foreign(0))}, voters: three, best: 1},
+		"all of an earlier release":  {ring: three, reports: []*report{disk(1, 8, nameless), disk(2, 7, nameless), disk(3, 900, foreign(0))}, voters: three, best: 1},
+		"durable was forgotten":      {ring: three, reports: []*report{disk(1, 0, inMemory), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
 		"two histories":              {ring: three, reports: []*report{disk(1, 8), blank(2), disk(3, 900, foreign(88))}, cause: UnrelatedCopies},
 		"absent nodes stay voters":   {ring: three, reports: []*report{disk(1, 8, ofFive), disk(2, 8, ofFive), disk(3, 8, ofFive)}, voters: five, best: 1},
 		"unless the quorum shrinks":  {ring: three, reports: []*report{disk(1, 8, ofFive, flag(flagMinorityQuorum)), disk(2, 8, ofFive), disk(3, 8, ofFive)}, voters: three, best: 1},

@@ -26,12 +26,32 @@ func (e *election) identify() (own *election, identity uint64, ambiguous bool) {
 		ambiguous = first.live == 0 && first.copies > 0 && first.native == second.native && first.copies == second.copies
 	}
 	identity = ids[0]
-	// An earlier release stores no identity. Its files are foreign if a running primary can prove that they are too late.
-	known := e.excluding(func(id uint64, _ *report) bool { return id != identity })
-	proven := known.any((*report).live) && known.succeedsAll()
-	return e.excluding(func(id uint64, r *report) bool {
-		return id != identity && (id != 0 || proven && !r.live() && max(r.copy.number, r.record.Last.Number) > known.known.Highest())
-	}), identity, ambiguous
+	return e.excluding(func(id uint64, _ *report) bool { return id != identity && id != 0 }), identity, ambiguous
+}
+
+// withoutUnrelated excludes foreign files that an earlier release has written without an identity. They claim the latest
+// session, but share none with most of the members, who can prove that no other has followed theirs.
+func (e *election) withoutUnrelated() *election {
+	for _, claimant := range e.reports {
+		if claimant.identity() != 0 || claimant.live() || claimant.record.Last.Number < max(e.known.Last.Number, 1) {
+			continue
+		}
+		sessions := map[uint64]bool{claimant.record.Last.ID: true}
+		for _, id := range claimant.recent {
+			sessions[id] = true
+		}
+		related := func(r *report) bool {
+			return sessions[r.record.Last.ID] || slices.ContainsFunc(r.recent, func(id uint64) bool { return sessions[id] })
+		}
+		if len(e.nodes(related)) >= len(e.nodes(func(r *report) bool { return r.whole() && !related(r) })) {
+			continue
+		}
+		rest := e.excluding(func(_ uint64, r *report) bool { return related(r) })
+		if rest.known.Last.Number > 0 && !rest.known.has(claimant.record.Last) && rest.succeedsAll() {
+			return rest
+		}
+	}
+	return e
 }
 
 // proposed returns the identity of the latest attempt, which other nodes may have seen established.

@@ -78,6 +78,8 @@ func (e env) Now() time.Time { return e.core.host.Wall() }
 func (e env) Established(o replica.Outcome) {
 	const lost = "no copy of the latest state has survived"
 	switch host := e.core.host; {
+	case o.Forced && o.Empty:
+		host.Warningf("an administrator has forced this partition to be the primary; starting empty")
 	case o.Forced:
 		host.Warningf("an administrator has forced this partition to be the primary")
 	case o.Lost && !o.Empty:

@@ -76,6 +76,8 @@ func (c *Core) Refusal() error {
 		return WaitingError("for an administrator, because each copy of the latest state is damaged or missing")
 	case cause == replica.UnrelatedCopies:
 		return WaitingError("for an administrator, because the nodes have the states of different clusters")
+	case cause == replica.NotDurable:
+		return WaitingError("for an administrator, because its state is on disk, but it was started without durable: yes")
 	case cause == replica.NoHistory:
 		return WaitingError("for " + nameNodes(c.machine.Missing()) + ", which may have a state that no present node has")
 	}
