@@ -173,7 +173,7 @@ func (st *storage) unlessOptional(err error) error {
 }
 
 func (st *storage) SaveSnapshot(snapshot io.Reader) {
-	st.setAside((*store.Dir).SetAside, snapshot, "this node has acknowledged changes that the primary lacks. Its diverged state is saved in %s")
+	st.setAside((*store.Dir).SetAside, snapshot, "this node's copy has changes that the primary lacks. Its diverged state is saved in %s")
 }
 
 func (st *storage) SaveChanges(changes io.Reader) {

@@ -19,7 +19,7 @@
 //  5. The members with the winning history apply changes again. One of them sends the others what they have missed, or the
 //     whole state. Those buffer the changes until they have it.
 //
-// If the membership changes again, all of this begins anew. Safety depends on no timeout; see [Machine.Timeout].
+// If the membership changes again, the round restarts. Safety depends on no timeout; see [Machine.Timeout].
 //
 // # When a change is applied
 //

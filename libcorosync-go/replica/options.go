@@ -18,7 +18,7 @@ type Options struct {
 	// Leases, optional, implies Ephemeral. The clients of a departed member then stay in the state until [Machine.Expire].
 	Leases Leases
 
-	// Store, optional, takes the place of ReadRecord, WriteRecord and SetAside of Env. It needs [Machine.Opened].
+	// Store, optional, replaces ReadRecord, WriteRecord and SetAside of Env. It needs [Machine.Opened].
 	// The rest applies only with it.
 	Store Store
 	// Cluster is the name of the cluster.

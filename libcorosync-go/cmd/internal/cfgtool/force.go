@@ -14,12 +14,13 @@ const forceTimeout = 30 * time.Second
 
 const forceUsage = `usage: corosync-cfgtool --force-primary SERVICE
 
-Makes a service that is waiting for missing nodes continue with the latest state of the nodes that are present.
-Run it once, on any node where --components shows the service as waiting.
+Makes a waiting service continue with the latest readable state of the nodes that are present.
+Run it once, on a node where --components shows the service as waiting.
+If the nodes have the states of different clusters, that node's state wins.
 ` + forceWarning
 
-const forceWarning = "Warning: writes that only the missing nodes hold are no longer part of the service's state. " +
-	"Those nodes set them aside in a file when they return.\n"
+const forceWarning = "Warning: writes that only missing nodes, or damaged or unused files, hold are no longer part of the service's state. " +
+	"Missing nodes set them aside in a file when they return.\n"
 
 // forcePrimary overrides the primary-component rule of a waiting service.
 func (r *run) forcePrimary(ctx context.Context) int {

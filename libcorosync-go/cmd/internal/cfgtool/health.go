@@ -62,7 +62,7 @@ func (h componentHealth) notes(name string) string {
 		text += fmt.Sprintf("%s: if that state is permanently lost, run corosync-cfgtool --force-primary %[1]s\n", name)
 	}
 	if problem.NeedsAdministrator(h.Problem) {
-		text += fmt.Sprintf("%s: restore its files, or run corosync-cfgtool --force-primary %[1]s on the node with the best state\n", name)
+		text += fmt.Sprintf("%s: %s\n", name, problem.Remedy(name, h.Problem))
 	}
 	if h.DivergedFile != "" {
 		text += fmt.Sprintf("%s: a diverged state was saved to %s\n", name, tool.Printable(h.DivergedFile))

@@ -27,7 +27,7 @@ Out-of-process services:
       --replace SERVICE [PATH]
                                live upgrade of one service
       --unload SERVICE         stop a service on this node
-      --force-primary SERVICE  stop waiting for missing nodes; may lose writes
+      --force-primary SERVICE  end the wait of a service; may lose writes
 
 Other options:
   -i, --if ADDRESS             ignored; accepted for compatibility

@@ -25,6 +25,15 @@ func NeedsAdministrator(text string) bool {
 	return strings.HasPrefix(text, "waiting for an administrator")
 }
 
+// Remedy returns the advice for a problem that needs an administrator.
+func Remedy(service, text string) string {
+	force := "corosync-cfgtool --force-primary " + service
+	if strings.Contains(text, "durable: yes") {
+		return "Set that option and restart the service. To start empty instead, run: " + force
+	}
+	return "Restore its files, or run this on the node with the best state: " + force
+}
+
 // Service returns the service whose problem is stored under key.
 func Service(key string) (name string, ok bool) {
 	if name, ok = strings.CutPrefix(key, prefix); !ok {

@@ -40,7 +40,7 @@ func (c *Cluster) checkServices(add adder) {
 			case problem.NeedsAdministrator(p.Problem):
 				add("service-waiting", here, fmt.Sprintf("service %s is %s", service, tool.Printable(p.Problem)),
 					"The latest state cannot be determined, so the service refuses requests.",
-					"Restore its files, or run this on the node with the best state: corosync-cfgtool --force-primary "+service)
+					problem.Remedy(service, p.Problem))
 			default:
 				add("service-problem", here, fmt.Sprintf("service %s on %s: %s", service, n.called(), tool.Printable(p.Problem)),
 					"The service reports this itself.", "Check the corosync log on that node.")

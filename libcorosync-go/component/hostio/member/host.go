@@ -43,7 +43,7 @@ type Config struct {
 	State replica.State
 	// Free says that the cluster has no quorum provider, so that each ring has quorum.
 	Free bool
-	// Blocking takes the place of Store in a member that behaves like release 1bd4f04.
+	// Blocking replaces Store in a member that behaves like release 1bd4f04.
 	Blocking BlockingStore
 
 	// The rest is as in [replica.Options].
