@@ -130,6 +130,14 @@ func (d *draw) overlappingFaults() {
 	d.storageFaults()
 	d.administration()
 	s.Unformed = p.Faults["foreign copy"] == 0 && d.oneIn(5)
+	if p.Nodes > 3 && s.Arbiter == 0 && len(p.Unlisted) == 0 && d.oneIn(3) {
+		d.lastManStanding()
+	}
+}
+
+// lastManStanding sets that option, and wait_for_all, which votequorum(5) requires with it.
+func (d *draw) lastManStanding() {
+	d.p.LastManStandingMs, d.p.WaitForAll = pick(d.Rand, 500, 1000, 2000), true
 }
 
 // arbitration draws what decides between two halves. Leases need one winner.

@@ -17,11 +17,11 @@ func (d *draw) scenario() {
 	p.Nodes, p.ClientStep = max(p.Nodes, 3), 200*time.Millisecond
 	switch p.Service.State {
 	case stateDurable:
-		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.catchUp)()
+		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.successiveFailures, d.catchUp)()
 	case stateMemory:
-		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking)()
+		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking, d.successiveFailures)()
 	default:
-		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks)()
+		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks, d.successiveFailures)()
 	}
 }
 
@@ -131,6 +131,21 @@ func (d *draw) shrinking() {
 		d.add(Fault{Kind: name, For: untilHealed}, nodes[i/2])
 	}
 	d.expectRecovery(nodes[2:])
+}
+
+// successiveFailures leaves two nodes of a cluster with last_man_standing.
+func (d *draw) successiveFailures() {
+	p := d.p
+	d.lastManStanding()
+	p.Nodes = max(p.Nodes, 4)
+	nodes, pause := d.someNodes(p.Nodes), p.ringRecovery()+maxPause
+	interval := pause + time.Duration(p.LastManStandingMs)*time.Millisecond
+	d.wait(time.Second, 2*time.Second)
+	d.expectService(nodes[:2], pause, time.Duration(p.Nodes-2)*interval)
+	for _, node := range nodes[2:] {
+		d.add(Fault{Kind: pick(d.Rand, "power cut", "stop node"), For: untilHealed}, node)
+		p.Trouble += interval
+	}
 }
 
 // catchUp lets one node miss a small part of a large state.

@@ -87,6 +87,15 @@ func (p *process) Reset(image io.Reader) {
 	p.writeLog(p.replaceLog(image))
 }
 
+// Size lets the catch-up window grow with the log.
+func (p *process) Size() int {
+	size := len(p.file.image)
+	for _, record := range p.file.records {
+		size += len(record)
+	}
+	return size
+}
+
 func (p *process) replaceLog(image io.Reader) (apply func()) {
 	p.appended = 0
 	return func() { p.file.image, p.file.records = must(io.ReadAll(image)), nil }
