@@ -178,10 +178,10 @@ func (c *Client) Receive(ctx context.Context, dst []byte) ([]byte, error) {
 	}
 	sem := c.ctl.response
 	if ctx.Done() != nil {
-		defer sock.OnEnd(ctx, func() { c.interrupt.Store(true); shm.Wake(sem) })()
+		defer sock.OnEnd(ctx, func() { c.interrupt.Store(true); responses.interrupt(sem) })()
 	}
 	for {
-		err := shm.Wait(sem, livenessSlice, &c.interrupt)
+		err := responses.wait(sem, &c.interrupt)
 		if err == nil {
 			return c.answer(dst)
 		}
@@ -418,7 +418,7 @@ func (c *Client) Shutdown() {
 	if !c.shared {
 		unix.Shutdown(c.fd, unix.SHUT_RDWR)
 	}
-	shm.Wake(c.ctl.response)
+	responses.interrupt(c.ctl.response)
 }
 
 // Close releases everything. Further calls do nothing.

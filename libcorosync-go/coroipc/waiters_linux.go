@@ -130,7 +130,7 @@ func (g *waitGroup) run() {
 			}
 		}
 		// One that was woken is looked at alone. Anything else is a reason to look at all.
-		for i := on.wait(); i > 0; i = on.wait() {
+		for i := on.wait(waitSlice); i > 0; i = on.wait(waitSlice) {
 			if whole[i-1].look(); whole[i-1].broken {
 				break
 			}

@@ -68,14 +68,15 @@ func (v *waitv) add(s ring.Sem) {
 }
 
 // wait returns which one was woken, or -1 when all are to be looked at.
-func (v *waitv) wait() int {
+func (v *waitv) wait(timeout time.Duration) int {
 	if noWaitv.Load() {
 		v.poll()
 		return -1
 	}
 	var now unix.Timespec
 	unix.ClockGettime(unix.CLOCK_MONOTONIC, &now)
-	until := [2]int64{int64(now.Sec) + int64(waitSlice/time.Second), int64(now.Nsec)} // struct __kernel_timespec
+	end := time.Duration(now.Nano()) + timeout
+	until := [2]int64{int64(end / time.Second), int64(end % time.Second)} // struct __kernel_timespec
 	i, _, errno := unix.Syscall6(unix.SYS_FUTEX_WAITV, uintptr(unsafe.Pointer(&v.words)), uintptr(v.n), 0,
 		uintptr(unsafe.Pointer(&until)), unix.CLOCK_MONOTONIC, 0)
 	switch errno {
