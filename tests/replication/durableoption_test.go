@@ -46,3 +46,18 @@ func TestFirstStartBesideCDaemon(t *testing.T) {
 	d.Start()
 	d.verify(1, 2)
 }
+
+func TestForgottenDurableOption(t *testing.T) {
+	t.Parallel()
+	d := startDurableCluster(t, 3)
+	restart := func(conf string) {
+		d.powerCut(1, 2, 3)
+		d.configure(conf, 1, 2, 3)
+		d.Start()
+	}
+	restart(strings.Replace(d.Opt.Conf(), "durable: yes", "", 1))
+	awaitOutput(d.Cluster, d.Node(1), []string{d.cfgtool, "--components"}, "without durable: yes", "To start empty instead")
+	d.expectWaiting(1)
+	restart(d.Opt.Conf())
+	d.verifyAll()
+}
