@@ -66,7 +66,7 @@ func (s *Server) diagnose() (problem, advice string) {
 			replica.LaterState:      "If that state is permanently lost, run: ",
 			replica.NoHistory:       "If the service is new, or its state is permanently lost, run: ",
 			replica.NoIntactCopy:    "To continue with what is readable, or with a restored backup, run: ",
-			replica.NotDurable:      "Set that option and restart. To start empty instead, run: ",
+			replica.NotDurable:      "Set that option on all nodes and restart the service. To ignore those files, which may start it empty, run: ",
 			replica.UnrelatedCopies: "On a node with the right state, run: ",
 		}[cause] + force
 	case s.core.FencingReason() == "" && s.core.Stalled():

@@ -21,7 +21,7 @@ const (
 	NoIntactCopy
 	// UnrelatedCopies: the members have histories with different identities, and none has more copies.
 	UnrelatedCopies
-	// NotDurable: the state is on disk, but no member has been configured to read it.
+	// NotDurable: the state is on disk, but only on nodes that are not configured to read it.
 	NotDurable
 )
 
@@ -158,11 +158,16 @@ func (e *election) assess(p *plan, ambiguous bool) {
 	case len(p.missing) > 0:
 	case ambiguous:
 		p.cause = UnrelatedCopies
+	case e.known.Last.Majority && !e.any(has(flagDurable)) && p.best.copy.number == 0, e.destroyed() && e.any(e.ignoresLog):
+		p.cause = NotDurable
 	case e.destroyed():
 		p.cause = NoIntactCopy
-	case e.known.Last.Majority && !e.any(has(flagDurable)) && p.best.copy.number == 0:
-		p.cause = NotDurable
 	}
+}
+
+// ignoresLog reports a member that is not durable, although its disk may have the latest session.
+func (e *election) ignoresLog(r *report) bool {
+	return e.known.Last.Majority && !r.is(flagDurable) && r.record.has(e.known.Last)
 }
 
 // withoutProcess returns the nodes of the ring that have no member.

@@ -50,14 +50,17 @@ func TestFirstStartBesideCDaemon(t *testing.T) {
 func TestForgottenDurableOption(t *testing.T) {
 	t.Parallel()
 	d := startDurableCluster(t, 3)
-	restart := func(conf string) {
-		d.powerCut(1, 2, 3)
-		d.configure(conf, 1, 2, 3)
-		d.Start()
+	d.Node(1).Stop() // its copy lags
+	d.verify(2, 3)
+	d.powerCut(2, 3)
+	d.configure(strings.Replace(d.Opt.Conf(), "durable: yes", "", 1), 1, 2, 3)
+	d.Start()
+	for _, n := range d.Nodes[:2] {
+		awaitOutput(d.Cluster, d.Node(1), []string{d.cfgtool, "--components"}, "without durable: yes", "may start it empty")
+		d.expectWaiting(1)
+		d.configure(d.Opt.Conf(), n.ID)
+		n.Stop()
+		n.Start()
 	}
-	restart(strings.Replace(d.Opt.Conf(), "durable: yes", "", 1))
-	awaitOutput(d.Cluster, d.Node(1), []string{d.cfgtool, "--components"}, "without durable: yes", "To start empty instead")
-	d.expectWaiting(1)
-	restart(d.Opt.Conf())
 	d.verifyAll()
 }

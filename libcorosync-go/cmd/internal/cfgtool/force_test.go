@@ -85,7 +85,7 @@ func TestReasonOfWaitIsKept(t *testing.T) {
 
 func TestAdviceSaysThatForceStartsEmpty(t *testing.T) {
 	const reason = "waiting for an administrator, because its state is on disk, but it was started without durable: yes"
-	if got := newHealth(reason, map[string]string{"state": "waiting"}).notes("kv"); !strings.Contains(got, "To start empty instead") {
+	if got := newHealth(reason, map[string]string{"state": "waiting"}).notes("kv"); !strings.Contains(got, "may start it empty") {
 		t.Errorf("got %q", got)
 	}
 }

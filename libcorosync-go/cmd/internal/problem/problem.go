@@ -29,7 +29,7 @@ func NeedsAdministrator(text string) bool {
 func Remedy(service, text string) string {
 	force := "corosync-cfgtool --force-primary " + service
 	if strings.Contains(text, "durable: yes") {
-		return "Set that option and restart the service. To start empty instead, run: " + force
+		return "Set that option on all nodes and restart the service. To ignore those files, which may start it empty, run: " + force
 	}
 	return "Restore its files, or run this on the node with the best state: " + force
 }
