@@ -63,11 +63,12 @@ func (e *election) succeedsAll() bool {
 // choose applies the rule for a state that outlives its clients.
 func (e *election) choose(id uint64) plan {
 	highest := e.complete(plan{}, id).session.Number // also above the sessions of other histories
-	e, identity, ambiguous := e.withoutUnrelated().identify()
+	e, disputed := e.withoutUnrelated()
+	e, identity, ambiguous := e.identify()
 	p := plan{best: e.furthest(), record: e.known}
 	if legacy, continued := e.legacy(); continued {
 		p.best = e.only(func(r *report) bool { return r.stamp == legacy.stamp }).furthest()
-	} else if e.assess(&p, ambiguous); p.waits() {
+	} else if e.assess(&p, ambiguous, disputed); p.waits() {
 		if !e.any(has(flagForce)) {
 			return plan{missing: p.missing, cause: p.cause, election: e}
 		}
@@ -132,9 +133,9 @@ func (e *election) covers(s Session, best *report) bool {
 }
 
 // assess finds out what the service must wait for, and what it has lost.
-func (e *election) assess(p *plan, ambiguous bool) {
+func (e *election) assess(p *plan, ambiguous, disputed bool) {
 	// An incomplete picture: the records do not explain the copies, or too few nodes still have theirs.
-	incomplete := ambiguous || p.best.copy.number > e.known.Highest() ||
+	incomplete := ambiguous || disputed || p.best.copy.number > e.known.Highest() ||
 		e.known.Highest() == 0 && (e.known.Durable || e.any(has(flagDamaged)))
 	for _, s := range e.sessions() {
 		if !e.succeeds(s) {

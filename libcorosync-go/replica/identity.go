@@ -30,8 +30,9 @@ func (e *election) identify() (own *election, identity uint64, ambiguous bool) {
 }
 
 // withoutUnrelated excludes foreign files that an earlier release has written without an identity. They claim the latest
-// session, but share none with most of the members, who can prove that no other has followed theirs.
-func (e *election) withoutUnrelated() *election {
+// session, but share none with most of the members, who can prove that no other has followed theirs. disputed says
+// that at least half of the copies are unrelated to such files, but too few to prove that.
+func (e *election) withoutUnrelated() (own *election, disputed bool) {
 	for _, claimant := range e.reports {
 		if claimant.identity() != 0 || claimant.live() || claimant.record.Last.Number < max(e.known.Last.Number, 1) {
 			continue
@@ -43,15 +44,16 @@ func (e *election) withoutUnrelated() *election {
 		related := func(r *report) bool {
 			return sessions[r.record.Last.ID] || slices.ContainsFunc(r.recent, func(id uint64) bool { return sessions[id] })
 		}
-		if len(e.nodes(related)) >= len(e.nodes(func(r *report) bool { return r.whole() && !related(r) })) {
+		with, against := len(e.nodes(related)), len(e.nodes(func(r *report) bool { return r.whole() && !related(r) }))
+		if disputed = disputed || claimant.whole() && with <= against; with >= against {
 			continue
 		}
 		rest := e.excluding(func(_ uint64, r *report) bool { return related(r) })
 		if rest.known.Last.Number > 0 && !rest.known.has(claimant.record.Last) && rest.succeedsAll() {
-			return rest
+			return rest, false
 		}
 	}
-	return e
+	return e, disputed
 }
 
 // proposed returns the identity of the latest attempt, which other nodes may have seen established.

@@ -41,6 +41,9 @@ func (m *Machine) report() *report {
 	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastPlaced.token>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted)
+	if m.recovered && r.identity() == 0 { // only the lineage relates a copy without an identity to the others
+		r.recent = m.lineage
+	}
 	if v.damaged { // it may lack any part of its last session
 		r.holds, r.vouched = max(r.holds, 1)-1, nil
 	}

@@ -17,11 +17,12 @@ import (
 const (
 	First  = "5f50e60"
 	Second = "06049e7"
-	Latest = "1bd4f04"
+	Third  = "1bd4f04"
+	Latest = Third
 )
 
 // All returns the releases, oldest first.
-func All() []string { return []string{First, Second, Latest} }
+func All() []string { return []string{First, Second, Third} }
 
 // LiveUpgradable returns the releases that support live upgrades and replicated services, oldest first.
 func LiveUpgradable() []string { return All()[1:] }

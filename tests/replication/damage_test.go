@@ -31,14 +31,6 @@ func (d *durableCluster) damage(id int, pattern string, edit func(content []byte
 	}
 }
 
-// onDisk reports whether any file of a node has a text.
-func (d *durableCluster) onDisk(id int, pattern, text string) bool {
-	return slices.ContainsFunc(d.files(id, pattern), func(path string) bool {
-		content, _ := os.ReadFile(path) // a running service may have removed it
-		return bytes.Contains(content, []byte(text))
-	})
-}
-
 func (d *durableCluster) awaitOnDisk(id int, key string) {
 	d.t.Helper()
 	d.Eventually(recoveryTimeout, await.True(key+" is on disk", func() bool { return d.onDisk(id, "state-*", key) }))

@@ -3,7 +3,9 @@
 package replication
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -131,6 +133,14 @@ func (d *durableCluster) files(id int, pattern string) []string {
 	paths, err := filepath.Glob(filepath.Join(d.Node(id).Dir(), "lib/services/kv.*", pattern))
 	must(d.t, err)
 	return paths
+}
+
+// onDisk reports whether any file of a node has a text.
+func (d *durableCluster) onDisk(id int, pattern, text string) bool {
+	return slices.ContainsFunc(d.files(id, pattern), func(path string) bool {
+		content, _ := os.ReadFile(path) // a running service may have removed it
+		return bytes.Contains(content, []byte(text))
+	})
 }
 
 // configure writes corosync.conf on the nodes.
