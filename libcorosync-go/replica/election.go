@@ -21,7 +21,7 @@ const (
 	NoIntactCopy
 	// UnrelatedCopies: the members have histories with different identities, and none has more copies.
 	UnrelatedCopies
-	// NotDurable: the state is on disk, but only on nodes that are not configured to read it.
+	// NotDurable: the latest changes may be only on the disks of members that are not configured to read them.
 	NotDurable
 )
 
@@ -159,16 +159,16 @@ func (e *election) assess(p *plan, ambiguous, disputed bool) {
 	case len(p.missing) > 0:
 	case ambiguous:
 		p.cause = UnrelatedCopies
-	case e.known.Last.Majority && !e.any(has(flagDurable)) && p.best.copy.number == 0, e.destroyed() && e.any(e.ignoresLog):
+	case slices.ContainsFunc(e.sessions(), func(s Session) bool { return e.unread(s) && !e.covers(s, p.best) }):
 		p.cause = NotDurable
 	case e.destroyed():
 		p.cause = NoIntactCopy
 	}
 }
 
-// ignoresLog reports a member that is not durable, although its disk may have the latest session.
-func (e *election) ignoresLog(r *report) bool {
-	return e.known.Last.Majority && !r.is(flagDurable) && r.record.has(e.known.Last)
+// unread reports that a member is not durable, although its disk may have changes of a session.
+func (e *election) unread(s Session) bool {
+	return s.Majority && e.any(func(r *report) bool { return !r.is(flagDurable) && r.record.has(s) })
 }
 
 // withoutProcess returns the nodes of the ring that have no member.

@@ -71,6 +71,8 @@ func TestElection(t *testing.T) {
 			voters: three, best: 3,
 		},
 		"durable was forgotten":      {ring: three, reports: []*report{disk(1, 0, inMemory), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
+		"and is back on one node":    {ring: three, reports: []*report{disk(1, 8), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
+		"and is back on most nodes":  {ring: three, reports: []*report{disk(1, 8), disk(2, 9), disk(3, 0, inMemory)}, voters: three, best: 2},
 		"two histories":              {ring: three, reports: []*report{disk(1, 8), blank(2), disk(3, 900, foreign(88))}, cause: UnrelatedCopies},
 		"absent nodes stay voters":   {ring: three, reports: []*report{disk(1, 8, ofFive), disk(2, 8, ofFive), disk(3, 8, ofFive)}, voters: five, best: 1},
 		"unless the quorum shrinks":  {ring: three, reports: []*report{disk(1, 8, ofFive, flag(flagMinorityQuorum)), disk(2, 8, ofFive), disk(3, 8, ofFive)}, voters: three, best: 1},

@@ -1,5 +1,7 @@
 package sim
 
+import "slices"
+
 const (
 	dirReplica = "../libcorosync-go/replica/"
 	dirMember  = "../libcorosync-go/component/hostio/member/"
@@ -27,6 +29,8 @@ var replicationMutants = []codeMutant{
 		{"cut && position > end", "cut && position > end && !MUTANT"}}},
 	{name: "a copy of any session is a prefix", file: dirReplica + "diverged.go", seeds: 1000, plan: "diverging", edits: []edit{
 		{"slices.Contains(h.lineage, session)", "(slices.Contains(h.lineage, session) || MUTANT)"}}},
+	{name: "unread copies count as lost", file: dirReplica + "election.go", seeds: 1000, plan: "forgotten", edits: []edit{
+		{"e.unread(s) &&", "e.unread(s) && (!MUTANT || !e.any(has(flagDurable))) &&"}}},
 	{name: "the shortest copy wins", file: dirReplica + "election.go", seeds: 1000, plan: "durable", edits: []edit{
 		{"peers, r.copy.placed.Events,", "peers, r.copy.placed.Events ^ uint64(flagIf(MUTANT, 0xff)),"}}},
 }
@@ -40,6 +44,10 @@ func servicePlans(suits func(*Plan) bool) func(*Plan) {
 			}
 		}
 	}
+}
+
+func forgottenOption(p *Plan) bool {
+	return slices.ContainsFunc(p.Story, func(f Fault) bool { return f.Kind == "forget durability" })
 }
 
 func withLeases(p *Plan) bool { return p.Service.State == stateLeases && !p.Service.Fencing }

@@ -46,6 +46,16 @@ func (n *serviceNode) enableDurability(f *Fault) func() {
 	return n.replaceService(f)
 }
 
+// forgetDurability restarts the service without its option, and with it when the fault ends.
+func (n *serviceNode) forgetDurability(*Fault) func() {
+	restart := func(durable bool) {
+		n.durable = durable
+		n.data.kill("restarted")
+	}
+	restart(false)
+	return func() { restart(true) }
+}
+
 func (n *serviceNode) force(*Fault) func() {
 	if p := n.data.current(); p != nil {
 		p.input(func() {

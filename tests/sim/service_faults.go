@@ -25,6 +25,7 @@ func serviceKinds() (list []kind) {
 		{"unload service", nil, (*serviceNode).unload},
 		{"change release", (*draw).tampering, (*serviceNode).changeRelease},
 		{"enable durability", (*draw).sometimesAll, (*serviceNode).enableDurability},
+		{"forget durability", nil, (*serviceNode).forgetDurability},
 		{"kill fencer", nil, (*serviceNode).killFencer},
 		{"switch fails", nil, (*serviceNode).failSwitch},
 		{"set clock back", (*draw).sometimesAll, (*serviceNode).setClockBack},

@@ -17,7 +17,7 @@ func (d *draw) scenario() {
 	p.Nodes, p.ClientStep = max(p.Nodes, 3), 200*time.Millisecond
 	switch p.Service.State {
 	case stateDurable:
-		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.successiveFailures, d.catchUp)()
+		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.successiveFailures, d.forgottenOption, d.catchUp)()
 	case stateMemory:
 		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking, d.successiveFailures)()
 	default:
@@ -113,6 +113,21 @@ func (d *draw) majorityRestart() {
 		d.add(Fault{Kind: "start node"}, node)
 	}
 	d.expectRecovery(majority)
+}
+
+// forgottenOption restarts all nodes without durability while some disks lag. The option returns node by node.
+func (d *draw) forgottenOption() {
+	const longest = 6 * time.Second
+	lagging, _ := d.split()
+	d.wait(500*time.Millisecond, time.Second)
+	d.add(Fault{Kind: "hung disk", For: time.Second + time.Millisecond}, lagging...)
+	d.p.Trouble += time.Second
+	nodes := d.someNodes(d.p.Nodes)
+	for _, node := range nodes {
+		d.add(Fault{Kind: "forget durability", For: between(d.Rand, time.Millisecond, longest)}, node)
+	}
+	d.p.Trouble += longest
+	d.expectRecovery(nodes)
 }
 
 // expectRecovery ends a story. The nodes must serve once their ring has formed.
