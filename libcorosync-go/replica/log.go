@@ -30,6 +30,7 @@ type mark struct {
 type journal struct {
 	logged, stored           uint64  // records
 	barrier                  uint64  // the record that must be on disk before this member accepts or confirms
+	lastImage                uint64  // the last call of Reset
 	unstored                 []write // the records after stored
 	loggedBytes, storedBytes uint64
 	storedIndex              uint64
@@ -127,9 +128,9 @@ func (m *Machine) resetLog(k mark) {
 	m.rewriteLog()
 }
 
-// rewriteLog gives a detached log an image. With a Store it waits for the disk, so that images cannot pile up.
+// rewriteLog gives a detached log an image. With a Store it waits for the previous one, so that images cannot pile up.
 func (m *Machine) rewriteLog() {
-	if !m.detached || m.suspended > 0 || m.failure != nil || m.options.Store != nil && m.stored < m.logged {
+	if !m.detached || m.suspended > 0 || m.failure != nil || m.options.Store != nil && m.stored < m.lastImage {
 		return
 	}
 	image, err := m.Image()
@@ -139,7 +140,8 @@ func (m *Machine) rewriteLog() {
 	}
 	m.options.Log.Reset(image)
 	m.written(0)
-	m.barrier, m.detached = m.logged, false
+	m.barrier, m.lastImage, m.detached = m.logged, m.logged, false
+	m.storedBytes = m.loggedBytes // the Log can drop the records that still wait
 }
 
 // Compactable reports whether the host may replace the log by [Machine.Image]. It may not while the log has a copy that must
@@ -149,13 +151,14 @@ func (m *Machine) Compactable() bool { return !m.detached }
 // Recency orders the logs of one node: the later one has the higher ring, or else the higher session.
 func (m *Machine) Recency() (ring, session uint64) { return m.recency.ring, m.recency.holds }
 
-// Stored says that the first n calls of the [Log] have completed.
+// Stored says that the first n calls of the [Log] have completed, and that the disk responds.
 func (m *Machine) Stored(n uint64) {
 	if n <= m.stored {
+		m.rewriteLog()
 		return
 	}
 	last := m.unstored[n-m.stored-1]
-	m.storedIndex, m.storedBytes = last.index, last.bytes
+	m.storedIndex, m.storedBytes = last.index, max(m.storedBytes, last.bytes)
 	m.unstored, m.stored = m.unstored[n-m.stored:], n
 	m.rewriteLog()
 	m.recordRepair()

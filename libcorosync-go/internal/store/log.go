@@ -52,6 +52,7 @@ type Log struct {
 	// journaled has the batches that are only in the journal.
 	journaled [][]byte
 	pending   *imageWriter
+	stored    uint64    // calls
 	unsealed  bool      // no frame follows the last commit
 	size      int64     // of the used part of the file
 	checked   time.Time // when there was room
@@ -130,12 +131,16 @@ func (l *Log) setGrouping(on bool) {
 // Reset implements replica.Log.
 func (l *Log) Reset(image io.Reader) { l.add(operation{image: image, reset: true}, 1) }
 
-// Compact replaces the records so far by their image. Later records do not wait for it.
+// Compact replaces the records so far by their image. Later records wait for it only if it replaces a backlog.
 func (l *Log) Compact(image io.Reader) { l.add(operation{image: image}, 0) }
 
 func (l *Log) add(image operation, calls uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	image.reset = image.reset || l.backlogged()
+	for n := len(l.queue); image.reset && n > 0 && l.queue[n-1].image == nil; n-- { // the image supersedes these records
+		l.queue = slices.Delete(l.queue, n-1, n)
+	}
 	l.queue, l.calls, l.logBytes, l.images = append(l.queue, image), l.calls+calls, 0, l.images+1
 	l.signal()
 }
@@ -144,7 +149,18 @@ func (l *Log) add(image operation, calls uint64) {
 func (l *Log) NeedsCompaction() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.images == 0 && l.logBytes > max(l.imageBytes, minCompaction)
+	return l.logBytes > max(l.imageBytes, minCompaction) && (l.images == 0 || l.backlogged())
+}
+
+// backlogged reports that the queue has only records, and that an image takes less time and space than they do.
+func (l *Log) backlogged() bool {
+	size := 0
+	for _, o := range l.queue {
+		if size += len(o.batch); o.image != nil {
+			return false
+		}
+	}
+	return size > max(l.imageBytes, minCompaction/4)
 }
 
 // SetRecency says how recent the history is after the calls so far.

@@ -11,7 +11,8 @@ import (
 const sealDelay = 50 * time.Millisecond
 
 // Run writes until ctx ends or a write fails, and closes the file. When ctx ends, it first writes what is queued. After each
-// commit it calls stored with the number of the calls of Append and Reset that are on disk.
+// commit it calls stored with the number of the calls of Append and Reset that are on disk. It repeats the call before a
+// commit that an image should replace.
 func (l *Log) Run(ctx context.Context, stored func(calls uint64)) error {
 	err := l.serve(ctx, stored)
 	if errors.Is(err, errDamaged) {
@@ -31,6 +32,9 @@ func (l *Log) serve(ctx context.Context, stored func(calls uint64)) error {
 	for done := false; !done; {
 		if err := l.await(ctx, idle); err != nil {
 			return err
+		}
+		if l.NeedsCompaction() { // a backlog can also grow during a seal
+			stored(l.stored)
 		}
 		done = ctx.Err() != nil
 		if err := l.step(stored); err != nil {
@@ -69,6 +73,7 @@ func (l *Log) step(stored func(calls uint64)) error {
 	if err := guard(func() error { return l.write(queue, recency) }); err != nil {
 		return err
 	}
+	l.stored = calls
 	stored(calls)
 	return nil
 }

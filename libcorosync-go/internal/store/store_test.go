@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"encoding/binary"
 	"errors"
 	"flag"
@@ -110,6 +111,50 @@ func TestCrashes(t *testing.T) {
 	}
 	if len(f.warnings) > 0 {
 		t.Error(f.warnings)
+	}
+}
+
+// The records that have piled up during a hang never reach the disk, and what replaces them is stored before it counts.
+func TestImageReplacesBacklog(t *testing.T) {
+	for name, replace := range map[string]func(*Log, io.Reader){"reset": (*Log).Reset, "compact": (*Log).Compact} {
+		f := newFixture(t)
+		l, _ := f.open()
+		image := strings.Repeat("i", 2*chunksPerCommit*chunkSize)
+		l.Compact(strings.NewReader(image))
+		f.step(l) // the disk hangs within this image
+		for range minCompaction/maxBatch + 1 {
+			l.Append(make([]byte, maxBatch))
+		}
+		if !l.NeedsCompaction() {
+			t.Fatal("the backlog is not compacted")
+		}
+		replace(l, strings.NewReader(image+" new"))
+		l.Append([]byte(" record"))
+		f.run(l, 1)
+		info, err := os.Stat(l.path)
+		check(t, err)
+		l, got := f.open()
+		if l.close(); got != image+" new record" || info.Size() >= minCompaction {
+			t.Errorf("%s: recovered %d bytes from a file of %d", name, len(got), info.Size())
+		}
+	}
+}
+
+func TestBacklogWithoutCommitInProgress(t *testing.T) {
+	f := newFixture(t)
+	l, _ := f.open()
+	l.Append(make([]byte, minCompaction+1))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	var stored []uint64
+	check(t, l.Run(ctx, func(calls uint64) {
+		if stored = append(stored, calls); l.NeedsCompaction() {
+			l.Compact(strings.NewReader("image"))
+		}
+	}))
+	l, got := f.open()
+	if l.close(); got != "image" || !reflect.DeepEqual(stored, []uint64{0, 1}) {
+		t.Errorf("recovered %d bytes after the calls %v", len(got), stored)
 	}
 }
 
