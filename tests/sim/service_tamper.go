@@ -63,6 +63,9 @@ func (n *serviceNode) restoreLater(f *Fault) func() {
 	backup := n.dir.clone()
 	restore := tampering(func(*serviceNode, *Fault) {
 		n.dir = backup
+		if !slices.ContainsFunc(n.s.nodes, func(o *serviceNode) bool { return o.dir.record.Highest() >= n.s.ledger.lastSession }) {
+			clear(n.s.digests) // the last session has vanished, so its tokens will identify other events
+		}
 		n.s.ledger.mayDiverge("older copy")
 	})
 	return func() {

@@ -1,7 +1,6 @@
 package member
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -106,10 +105,11 @@ func (l *lease) settle() {
 }
 
 func (l *lease) established(o replica.Outcome) {
-	if clear(l.orphans); !o.Continuous { // heartbeats may have been missed
-		maps.DeleteFunc(l.ends, func(m replica.Member, _ time.Duration) bool {
-			return !slices.Contains(l.core.machine.Members(), m)
-		})
+	if clear(l.orphans); !o.Continuous { // heartbeats may have been missed, and a session does not wait for one from each member
+		clear(l.ends)
+		for _, m := range l.core.machine.Members() {
+			l.ends[m] = l.core.host.Now() + l.longest
+		}
 	}
 	if l.resumeAt = l.core.host.Now() + LeaseGrace; o.Outsiders {
 		l.resumeAt += l.longest
