@@ -92,9 +92,13 @@ func (e *election) choose(id uint64) plan {
 // chooseEphemeral adds positions to decideEphemeral.
 func (e *election) chooseEphemeral(id uint64) plan {
 	p := e.decideEphemeral(id)
-	p.election, p.best = e, e.only(func(r *report) bool { return r.stamp == p.winner.stamp }).furthest()
+	winners := e.only(func(r *report) bool { return r.stamp == p.winner.stamp })
+	p.election, p.best = e, winners.furthest()
+	// A member that has been in every session knows the leases only if the state has reached it.
+	p.informed = winners.any(func(r *report) bool { return r.is(flagLegacy) || p.continuous[r.member] && !r.is(flagIncomplete) })
+	p.unaware = p.unaware || !p.informed
 	// The owners of a process that has just exited need their grace period. And one that hangs may have been disconnected.
-	used := p.outcome.UnknownLeases || e.any(has(flagRestarted|flagDamaged))
+	used := p.outcome.UnknownLeases || e.any(has(flagRestarted|flagDamaged)) || winners.all(has(flagIncomplete))
 	p.outcome.UnknownLeases, p.outcome.Outsiders = p.unaware, p.outcome.Outsiders || used && len(e.withoutProcess()) > 0
 	p.renumber = !p.informed // another history may have issued higher tokens
 	p.lenient = !p.unaware && !e.any(has(flagUnsafe))

@@ -202,6 +202,7 @@ func (m *Machine) regroup() {
 	}
 	if m.active {
 		m.floor = m.plan.session.Number + (tokenOrigin+m.count)>>tokenBits
+		m.incomplete = m.needs && m.options.Ephemeral
 	}
 	m.session, m.count, m.flowed, m.storedIndex, m.told = session{}, 0, 0, 0, 0
 	for i := range m.unstored {

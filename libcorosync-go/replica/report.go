@@ -49,6 +49,7 @@ const (
 	flagMinorityQuorum // see Machine.MinorityQuorum
 	flagRestarted      // an earlier process of the node was in a session
 	flagForeign        // set by an election: the copy belongs to another history
+	flagIncomplete     // its last session ended before it had received an ephemeral state
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

@@ -34,6 +34,7 @@ type standing struct {
 	unknownLeases         bool
 	retiring              map[Member]bool
 
+	incomplete                      bool     // see reportFlags
 	unsafe, stalled, minorityQuorum bool     // see reportFlags
 	vacant, unloaded                []uint32 // see report
 	peers                           map[Member]responsiveness

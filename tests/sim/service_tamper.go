@@ -96,5 +96,6 @@ func (n *serviceNode) copyForeign(*Fault) {
 		s.donor.foreign, s.donor.name = true, pick(s.rnd, s.name, "other")
 		s.violations = append(s.violations, s.donor.run().Violations...)
 	}
+	s.locks.clocksFailed = s.locks.clocksFailed || s.donor.world.Now() > s.world.Now() // its records are from the future
 	n.dir, s.ledger.planted = s.donor.nodes[n.id-1].dir.clone(), true
 }
