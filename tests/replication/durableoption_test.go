@@ -55,6 +55,7 @@ func TestForgottenDurableOption(t *testing.T) {
 	d.powerCut(2, 3)
 	d.configure(strings.Replace(d.Opt.Conf(), "durable: yes", "", 1), 1, 2, 3)
 	d.Start()
+	d.Node(1).WaitLog("warning.*is ignored, because durable", 0, recoveryTimeout)
 	for _, n := range d.Nodes[:2] {
 		awaitOutput(d.Cluster, d.Node(1), []string{d.cfgtool, "--components"}, "without durable: yes", "may start it empty")
 		d.expectWaiting(1)

@@ -51,6 +51,11 @@ func (d *Dir) OpenLog(target Target) (*Log, error) {
 	return l, nil
 }
 
+// HasLog reports whether the directory has a durable state.
+func (d *Dir) HasLog() bool {
+	return slices.ContainsFunc(slots, func(name string) bool { return exists(filepath.Join(d.path, name)) })
+}
+
 // openSlots returns the slots that no other process has. It creates one if there is none.
 func (d *Dir) openSlots() (found []*slot, shared bool, _ error) {
 	var unused []string
