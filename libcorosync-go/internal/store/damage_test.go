@@ -223,6 +223,36 @@ func TestOtherSlotSurvivesDamage(t *testing.T) {
 	f.want("abcd", true)
 }
 
+func TestOtherSlotIsPreservedOnce(t *testing.T) {
+	f, old := openABCD(t)
+	next, _ := f.open()
+	old.close()
+	next.SetRecency(1, 1)
+	f.commit(next, "a", "b", "c", "d")
+	f.edit(journalPath(next.path), flipFrame(2))
+	database, journal := f.read(old.path), f.read(journalPath(old.path))
+	f.want("ab", true)
+	f.want("ab", true)
+	check(t, f.WriteRecord(sample))
+	f.want("ab", false)
+	if exists(old.path) || len(f.glob("*.damaged")) != 4 ||
+		!bytes.Equal(f.read(old.path+damagedSuffix), database) || !bytes.Equal(f.read(journalPath(old.path)+damagedSuffix), journal) {
+		t.Errorf("files %q", f.glob("*"))
+	}
+}
+
+func TestIntactSlotWinsTie(t *testing.T) {
+	for damaged := range slots {
+		f, old := openABCD(t)
+		next, _ := f.open()
+		old.close()
+		f.commit(next, "a", "b", "c", "d")
+		f.edit(journalPath(filepath.Join(f.path, slots[damaged])), flipFrame(1))
+		f.want("abcd", true)
+		f.want("abcd", true)
+	}
+}
+
 func TestDamageWhileRunning(t *testing.T) {
 	for name, c := range map[string]struct {
 		damage func(l *Log) error

@@ -16,7 +16,10 @@ import (
 // slots are the files of a durable state. There are two because two processes run during a replacement.
 var slots = []string{"state-a.db", "state-b.db"}
 
-var errMissing = errors.New("the file is missing")
+var (
+	errMissing      = errors.New("the file is missing")
+	errBesideDamage = errors.New("this earlier copy may have changes that a damaged one has lost")
+)
 
 // Target takes a recovered history.
 type Target interface {
@@ -136,7 +139,7 @@ func (d *Dir) salvage(s *slot, cause error) error {
 		"This copy counts as incomplete until the node has caught up with a primary")
 }
 
-// recover loads the latest slot. The other one stays while there is damage, because it may have what the latest has lost.
+// recover loads the latest slot.
 func (d *Dir) recover(found []*slot, target Target) (*Log, error) {
 	var damaged bool
 	err := d.withRecord(func(r *recordFile) bool {
@@ -149,8 +152,8 @@ func (d *Dir) recover(found []*slot, target Target) (*Log, error) {
 	latest := slices.MaxFunc(found, func(a, b *slot) int { return slices.Compare(a.rank(), b.rank()) })
 	err = errors.Join(d.keepTornFrame(latest), latest.load(target))
 	for _, s := range found {
-		if err == nil && s != latest && !damaged {
-			err = s.remove()
+		if err == nil && s != latest {
+			err = d.retire(s, damaged)
 		}
 	}
 	var db *bolt.DB
@@ -160,12 +163,35 @@ func (d *Dir) recover(found []*slot, target Target) (*Log, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", latest.path, err)
 	}
+	latest.head.Salvaged = false
 	return newLog(d, latest, db), nil
 }
 
-// rank orders slots by recency. An empty one loses a tie.
+// retire deletes the earlier slot. If there is damage, that slot may have what the latest has lost. It then stays, and is also
+// preserved, because a later start or replacement reuses its name.
+func (d *Dir) retire(s *slot, damaged bool) error {
+	switch {
+	case !damaged:
+		return s.remove()
+	case s.head.Salvaged || s.empty():
+		return nil
+	}
+	return d.repair(replacement{s.path, true, s.copyTo}, errBesideDamage, "It is not loaded")
+}
+
+func (s *slot) empty() bool { return s.imageBytes+s.logBytes+len(s.frames) == 0 }
+
+// rank orders slots by recency. An empty one loses a tie, and then a salvaged one.
 func (s *slot) rank() []uint64 {
-	return []uint64{s.head.Recency[0], s.head.Recency[1], uint64(min(1, s.imageBytes+s.logBytes+len(s.frames)))}
+	var completeness uint64
+	switch {
+	case s.empty():
+	case s.head.Salvaged:
+		completeness = 1
+	default:
+		completeness = 2
+	}
+	return []uint64{s.head.Recency[0], s.head.Recency[1], completeness}
 }
 
 // remove deletes a slot in steps of which none looks like damage.

@@ -26,6 +26,8 @@ type head struct {
 	Frames uint64 `json:"frames"`
 	// Filled has the blocks of the journal that did not begin with zeros when the head was written.
 	Filled blockSet `json:"filled,omitzero"`
+	// Salvaged says that the file is an unchanged copy of what is readable in a preserved one.
+	Salvaged bool `json:"salvaged,omitzero"`
 }
 
 func emptyHead() head { return head{Batches: []uint64{0}} }
@@ -158,7 +160,7 @@ func (s *slot) load(target Target) error {
 // copyTo writes the verified prefix to an empty database. One transaction for each value bounds the memory.
 func (s *slot) copyTo(db *bolt.DB) error {
 	db.NoSync = true
-	h := head{Image: s.head.Image, Chunks: s.head.Chunks, Batches: []uint64{0}}
+	h := head{Image: s.head.Image, Chunks: s.head.Chunks, Batches: []uint64{0}, Salvaged: true}
 	for n := range h.Chunks {
 		chunk, err := s.chunk(n)
 		if err == nil {
