@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
@@ -42,22 +43,22 @@ func (s *Server) monitor(ctx context.Context) {
 // reportHealth feeds the watchdog, and logs a wait that has lasted since the previous call.
 func (s *Server) reportHealth() {
 	s.notices.Watchdog(watchdogTimeout)
-	problem, advice := s.diagnose()
-	lasting := problem == "" || problem == s.suspected
-	if s.suspected = problem; !lasting || problem == s.problem {
+	text, advice := s.diagnose()
+	lasting := text == "" || text == s.suspected
+	if s.suspected = text; !lasting || text == s.problem {
 		return
 	}
-	s.problem = problem
-	s.notices.Status(problem)
-	if problem != "" {
-		s.notices.Warningf("%s. %s", problem, advice)
+	s.problem = text
+	s.notices.Status(text)
+	if text != "" {
+		s.notices.Warningf("%s. %s", text, advice)
 	} else if s.Current() {
 		s.notices.Noticef("no longer waiting; serving requests")
 	}
 }
 
 // diagnose returns what an administrator should know, if anything.
-func (s *Server) diagnose() (problem, advice string) {
+func (s *Server) diagnose() (text, advice string) {
 	force := "corosync-cfgtool --force-primary " + s.Name
 	var waiting waitingError
 	switch cause := s.machine.Cause(); {
@@ -66,7 +67,7 @@ func (s *Server) diagnose() (problem, advice string) {
 			replica.LaterState:      "If that state is permanently lost, run: ",
 			replica.NoHistory:       "If the service is new, or its state is permanently lost, run: ",
 			replica.NoIntactCopy:    "To continue with what is readable, or with a restored backup, run: ",
-			replica.NotDurable:      "Set that option on all nodes and restart the service. To ignore those files, which may start it empty, run: ",
+			replica.NotDurable:      problem.NotDurableAdvice,
 			replica.UnrelatedCopies: "On a node with the right state, run: ",
 		}[cause] + force
 	case s.core.FencingReason() == "" && s.core.Stalled():

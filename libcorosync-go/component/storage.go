@@ -48,6 +48,7 @@ func (s *Server) open(ctx context.Context, c *settings, free bool) error {
 	if s.durable {
 		config.Log = st
 	} else if st.dir != nil && st.dir.HasLog() {
+		config.UnreadLog = true
 		s.notices.Warningf("the state in %s is ignored, because durable: yes is not set", path)
 	}
 	s.mu.Lock()

@@ -78,6 +78,9 @@ func (e *election) choose(id uint64) plan {
 	if p.outcome.Forced || p.outcome.Lost { // no other copy counts any longer
 		p.record.Holders, p.record.Durable = nil, e.any(has(flagDurable))
 	}
+	if !e.any(has(flagDurable)) && len(e.absent(p.record.Holders)) == 0 { // durability has been turned off on all nodes
+		p.record.Durable = false
+	}
 	safe := !e.any(has(flagUnsafe))
 	p.election, p.winner = e, p.best.here
 	p.cut = !p.best.live() || !safe
@@ -163,16 +166,17 @@ func (e *election) assess(p *plan, ambiguous, disputed bool) {
 	case len(p.missing) > 0:
 	case ambiguous:
 		p.cause = UnrelatedCopies
-	case slices.ContainsFunc(e.sessions(), func(s Session) bool { return e.unread(s) && !e.covers(s, p.best) }):
+	case e.any(has(flagUnreadLog)) && e.needsDisks(p.best):
 		p.cause = NotDurable
 	case e.destroyed():
 		p.cause = NoIntactCopy
 	}
 }
 
-// unread reports that a member is not durable, although its disk may have changes of a session.
-func (e *election) unread(s Session) bool {
-	return s.Majority && e.any(func(r *report) bool { return !r.is(flagDurable) && r.record.has(s) })
+// needsDisks reports that a disk may have committed changes that the best copy lacks.
+func (e *election) needsDisks(best *report) bool {
+	uncovered := func(s Session) bool { return (s.Majority || e.known.Durable) && !e.covers(s, best) }
+	return e.known.Highest() == 0 && !best.whole() || slices.ContainsFunc(e.sessions(), uncovered)
 }
 
 // withoutProcess returns the nodes of the ring that have no member.

@@ -25,7 +25,12 @@ func TestElection(t *testing.T) {
 	flag := func(f reportFlags) func(*report) { return func(r *report) { r.flags ^= f } }
 	live, damaged, moved, forced := flag(flagRecovered), flag(flagDamaged), flag(flagMoved), flag(flagForce)
 	noLog := func(r *report) { r.copy, r.holds = position{}, 0 }
-	inMemory := func(r *report) { noLog(r); r.flags = flagPositions }
+	inMemory := func(r *report) { noLog(r); r.flags = flagPositions | flagUnreadLog }
+	allDisks := func(r *report) { r.record.Last.Majority = false }
+	turnedOff := func(r *report) { allDisks(r); r.record.Durable = false }
+	each := func(changes ...func(*report)) []*report {
+		return []*report{disk(1, 0, changes...), disk(2, 0, changes...), disk(3, 0, changes...)}
+	}
 	nameless := func(r *report) { r.record.Last.History, r.copy.identity = 0, 0 }
 	foreign := func(identity uint64) func(*report) {
 		return func(r *report) {
@@ -71,6 +76,9 @@ func TestElection(t *testing.T) {
 			voters: three, best: 3,
 		},
 		"durable was forgotten":      {ring: three, reports: []*report{disk(1, 0, inMemory), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
+		"after commits by all disks": {ring: three, reports: each(inMemory, allDisks), cause: NotDurable},
+		"without voting records":     {ring: three, reports: []*report{blank(1), blank(2), blank(3, inMemory)}, cause: NotDurable},
+		"durable was turned off":     {ring: three, reports: each(inMemory, turnedOff), voters: three, best: 1, outcome: Outcome{Lost: true, Empty: true}},
 		"and is back on one node":    {ring: three, reports: []*report{disk(1, 8), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
 		"and is back on most nodes":  {ring: three, reports: []*report{disk(1, 8), disk(2, 9), disk(3, 0, inMemory)}, voters: three, best: 2},
 		"two histories":              {ring: three, reports: []*report{disk(1, 8), blank(2), disk(3, 900, foreign(88))}, cause: UnrelatedCopies},
@@ -86,6 +94,24 @@ func TestElection(t *testing.T) {
 		}
 		if !slices.Equal(p.missing, c.missing) || p.cause != c.cause || !slices.Equal(p.session.Voters, c.voters) || best != c.best || p.outcome != c.outcome {
 			t.Errorf("%s: waits for %v with cause %d, voters %v, copy of node %d, %+v", name, p.missing, p.cause, p.session.Voters, best, p.outcome)
+		}
+	}
+}
+
+// Files that remain after durability was turned off must not delay a later start.
+func TestTurningDurabilityOff(t *testing.T) {
+	nodes := []uint32{1, 2, 3}
+	last := Session{Number: 5, ID: 50, Voters: nodes, History: 77}
+	var reports []*report
+	for _, node := range nodes {
+		reports = append(reports, &report{
+			member: Member{Node: node}, flags: flagPositions | flagUnreadLog, configured: nodes, holds: last.Number,
+			record: Record{Last: last, Holders: nodes, Durable: true}, copy: position{identity: last.History, number: last.Number},
+		})
+	}
+	for present, durable := range map[int]bool{2: true, 3: false} {
+		if p := newElection(reports[:present], nodes).choose(1); p.waits() || p.record.Durable != durable {
+			t.Errorf("%d nodes: waits %v, record %+v", present, p.waits(), p.record)
 		}
 	}
 }

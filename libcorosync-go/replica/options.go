@@ -24,6 +24,8 @@ type Options struct {
 	// Cluster is the name of the cluster.
 	Cluster string
 	Limits  Limits
+	// UnreadLog says that this node has a durable state on disk, although Log is nil.
+	UnreadLog bool
 }
 
 // Store keeps all but the log. Its methods do not wait; the host calls [Machine.Completed] for each call, in their order.

@@ -50,6 +50,7 @@ const (
 	flagRestarted      // an earlier process of the node was in a session
 	flagForeign        // set by an election: the copy belongs to another history
 	flagIncomplete     // its last session ended before it had received an ephemeral state
+	flagUnreadLog      // see Options.UnreadLog
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

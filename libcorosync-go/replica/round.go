@@ -41,7 +41,7 @@ func (m *Machine) report() *report {
 	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastPlaced.token>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted) |
-		flagIf(m.incomplete, flagIncomplete)
+		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog)
 	if m.recovered && r.identity() == 0 { // only the lineage relates a copy without an identity to the others
 		r.recent = m.lineage
 	}

@@ -30,7 +30,7 @@ var replicationMutants = []codeMutant{
 	{name: "a copy of any session is a prefix", file: dirReplica + "diverged.go", seeds: 1000, plan: "diverging", edits: []edit{
 		{"slices.Contains(h.lineage, session)", "(slices.Contains(h.lineage, session) || MUTANT)"}}},
 	{name: "unread copies count as lost", file: dirReplica + "election.go", seeds: 1000, plan: "forgotten", edits: []edit{
-		{"e.unread(s) &&", "e.unread(s) && (!MUTANT || !e.any(has(flagDurable))) &&"}}},
+		{"e.any(has(flagUnreadLog)) &&", "e.any(has(flagUnreadLog)) && (!MUTANT || !e.any(has(flagDurable))) &&"}}},
 	{name: "the shortest copy wins", file: dirReplica + "election.go", seeds: 1000, plan: "durable", edits: []edit{
 		{"peers, r.copy.placed.Events,", "peers, r.copy.placed.Events ^ uint64(flagIf(MUTANT, 0xff)),"}}},
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // stop is an orderly stop of the services, and then of the daemon.
@@ -48,12 +49,25 @@ func (n *serviceNode) enableDurability(f *Fault) func() {
 
 // forgetDurability restarts the service without its option, and with it when the fault ends.
 func (n *serviceNode) forgetDurability(*Fault) func() {
-	restart := func(durable bool) {
-		n.durable = durable
-		n.data.kill("restarted")
+	n.restartService(false)
+	return func() { n.restartService(true) }
+}
+
+func (n *serviceNode) restartService(durable bool) {
+	n.durable = durable
+	n.data.kill("restarted")
+}
+
+// endWait follows the advice of a service that waits for an administrator.
+func (s *services) endWait() {
+	nodes := s.loaded()
+	if nodes[0].data.current().machine.Cause() != replica.NotDurable {
+		nodes[0].force(nil)
+		return
 	}
-	restart(false)
-	return func() { restart(true) }
+	for _, n := range nodes {
+		n.restartService(true)
+	}
 }
 
 func (n *serviceNode) force(*Fault) func() {

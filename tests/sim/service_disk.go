@@ -35,8 +35,10 @@ func (d *directory) clone() *directory {
 }
 
 func (d *directory) blank() bool {
-	return d.record.Highest() == 0 && !d.record.Damaged && d.logs[0].empty() && d.logs[1].empty()
+	return d.record.Highest() == 0 && !d.record.Damaged && !d.hasLog()
 }
+
+func (d *directory) hasLog() bool { return !d.logs[0].empty() || !d.logs[1].empty() }
 
 func (f *logFile) empty() bool { return f.image == nil && len(f.records) == 0 }
 

@@ -32,6 +32,7 @@ type ownership struct {
 	lock     uint32
 	token    uint64
 	members  []uint32      // of the session that has granted it
+	elected  clock.Instant // when the round of that session began
 	deadline time.Duration // on the node's clock
 	until    clock.Instant
 }
@@ -62,7 +63,7 @@ func (c *lockClient) answer(answer []byte) {
 		return
 	}
 	if tag, lock := decodeChange(answer); tag == tagLock {
-		c.grant = &ownership{node: c.p.node, lock: lock, token: c.p.machine.Token(), members: c.p.core.Cluster().Members}
+		c.grant = &ownership{node: c.p.node, lock: lock, token: c.p.machine.Token(), members: c.p.core.Cluster().Members, elected: c.p.roundAt}
 		c.notify()
 	}
 }
@@ -108,6 +109,8 @@ type lockChecker struct {
 	last [lockCount]*ownership
 	// Tokens rest on the voting records or on the wall clocks. They can decrease only if both have failed.
 	recordsFailed, clocksFailed bool
+	// foreignTime is when the records of another cluster were written. Until then, the clocks are behind them.
+	foreignTime clock.Instant
 }
 
 func (k *lockChecker) begin(o *ownership) {
@@ -119,7 +122,7 @@ func (k *lockChecker) begin(o *ownership) {
 		k.s.violate("owners", "%v gets lock %d, which %v owns for another %v", o.node, o.lock, previous.node, overlap)
 	}
 	recorded := !k.recordsFailed && slices.ContainsFunc(o.members, func(id uint32) bool { return slices.Contains(previous.members, id) })
-	if o.token <= previous.token && (recorded || !k.clocksFailed) {
+	if o.token <= previous.token && (recorded || !k.clocksFailed && o.elected > k.foreignTime) {
 		k.s.violate("token", "%v gets lock %d with token %x after %x", o.node, o.lock, o.token, previous.token)
 	}
 }

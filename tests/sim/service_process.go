@@ -50,7 +50,10 @@ type process struct {
 	oldRelease, served, retiring bool
 	paused, unkillable           bool
 	moving, loaded               bool // it is catching up, and has needed a snapshot
+	receiver                     bool // it lacked the history when its last session began
 	pausedAt                     clock.Instant
+	roundAt                      clock.Instant // when its last round began
+	phase                        replica.Phase
 	logged                       string // the last status
 }
 
@@ -138,6 +141,7 @@ func (p *process) turnEnd() {
 	}
 	p.machine.Proceed()
 	p.countPaths()
+	p.notePhase()
 	if p.s.opt.Log != nil && p.logged != p.status() {
 		p.logged = p.status()
 		p.log("status", "%s", p.logged)
@@ -147,6 +151,17 @@ func (p *process) turnEnd() {
 	} else if p.state != nil && !p.served && p.machine.Serving() {
 		p.served = true
 		p.s.ledger.checkFirstRead(p)
+	}
+}
+
+func (p *process) notePhase() {
+	before := p.phase
+	switch p.phase = p.machine.Phase(); {
+	case p.phase == before:
+	case p.phase == replica.Asking:
+		p.roundAt = p.s.world.Now()
+	case before == replica.Asking && p.phase != replica.Waiting:
+		p.receiver = p.phase == replica.Moving
 	}
 }
 

@@ -28,7 +28,7 @@ type services struct {
 	name  string // of the cluster
 	nodes []*serviceNode
 
-	digests map[uint64]uint64 // of the state that each event has produced
+	digests map[eventID]uint64 // of the state that each event has produced
 	ledger  ledger
 	locks   lockChecker
 	// foreign is set in a run that only produces the directories of another cluster. donor is such a run.
@@ -42,7 +42,7 @@ type services struct {
 
 func newServices(plan Plan, opt Options) *services {
 	c := New(plan.Seed, plan, opt)
-	s := &services{Cluster: c, plan: plan.Service, name: "sim", digests: map[uint64]uint64{}, reached: map[string]int{}}
+	s := &services{Cluster: c, plan: plan.Service, name: "sim", digests: map[eventID]uint64{}, reached: map[string]int{}}
 	c.services, s.ledger.s, s.locks.s = s, s, s
 	for _, h := range c.hosts {
 		s.nodes = append(s.nodes, newServiceNode(s, h))
@@ -124,7 +124,7 @@ func (s *services) all(condition func(*process) bool) bool {
 	})
 }
 
-// awaitService waits until each node has acknowledged a new change. It overrides a wait that is justified.
+// awaitService waits until each node has acknowledged a new change. It ends a wait that is justified.
 func (s *services) awaitService() bool {
 	begin := s.world.Now()
 	for active := begin; s.since(begin) < recoveryBound && len(s.violations) == 0; s.Cluster.run(superviseInterval) {
@@ -135,7 +135,7 @@ func (s *services) awaitService() bool {
 			active = s.world.Now()
 		case s.since(active) > lastingWait:
 			s.ledger.checkWait()
-			s.loaded()[0].force(nil)
+			s.endWait()
 			active = s.world.Now()
 		}
 	}

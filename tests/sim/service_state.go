@@ -57,6 +57,12 @@ type recordingState struct {
 	owners [lockCount]replica.Client
 }
 
+// tokenBits is the length of what follows the session number in a fencing token.
+const tokenBits = 24
+
+// eventID identifies an event by its session and the hash of its inputs.
+type eventID struct{ session, inputs uint64 }
+
 // record adds an event, with all that a component can read from its server. Protocol 2 does not reproduce that.
 func (s *recordingState) record(by replica.Client, change []byte) {
 	p := s.p
@@ -71,8 +77,8 @@ func (s *recordingState) record(by replica.Client, change []byte) {
 		}
 	}
 	tag, argument := decodeChange(change)
-	event := hashOf(append(inputs, uint64(argument))...)
-	digest := hashOf(s.events.digest(), event)
+	event := eventID{p.machine.Token() >> tokenBits, hashOf(append(inputs, uint64(argument))...)}
+	digest := hashOf(s.events.digest(), event.inputs)
 	if first, known := p.s.digests[event]; known && first != digest && !p.s.plan.Mixed {
 		p.s.violate("exact", "%v applies the event with token %x to another state than before: %v", p.node, p.machine.Token(), s.events)
 	}

@@ -33,9 +33,13 @@ func (p *process) openStorage(config *servicecore.Config, dir *directory, d *dri
 		p.openLog()
 		config.Log = p
 	}
+	config.UnreadLog = p.ignoresLog()
 }
 
+func (p *process) ignoresLog() bool { return p.file == nil && p.dir.hasLog() }
+
 // openLog takes the file that the other process does not use. Without one it takes the later file, and removes the other.
+// In a damaged directory it preserves that one, as internal/store does.
 func (p *process) openLog() {
 	own, other := &p.dir.logs[0], &p.dir.logs[1]
 	running := p.unit.current()
@@ -43,7 +47,11 @@ func (p *process) openLog() {
 	if p.partial && running.file == own || !p.partial && slices.Compare(own.recency[:], other.recency[:]) < 0 {
 		own, other = other, own
 	}
-	if p.file = own; !p.partial {
+	switch p.file = own; {
+	case p.partial:
+	case p.dir.record.Damaged && !p.oldRelease:
+		p.s.ledger.saved = p.s.ledger.saved.union(other.writes())
+	default:
 		*other = logFile{}
 	}
 }

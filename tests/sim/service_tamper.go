@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -63,9 +64,12 @@ func (n *serviceNode) restoreLater(f *Fault) func() {
 	backup := n.dir.clone()
 	restore := tampering(func(*serviceNode, *Fault) {
 		n.dir = backup
-		if !slices.ContainsFunc(n.s.nodes, func(o *serviceNode) bool { return o.dir.record.Highest() >= n.s.ledger.lastSession }) {
-			clear(n.s.digests) // the last session has vanished, so its tokens will identify other events
+		var recorded uint64
+		for _, o := range n.s.nodes {
+			recorded = max(recorded, o.dir.record.Highest())
 		}
+		// Later sessions have vanished, so their tokens will identify other events.
+		maps.DeleteFunc(n.s.digests, func(e eventID, _ uint64) bool { return e.session > recorded })
 		n.s.ledger.mayDiverge("older copy")
 	})
 	return func() {
@@ -96,6 +100,6 @@ func (n *serviceNode) copyForeign(*Fault) {
 		s.donor.foreign, s.donor.name = true, pick(s.rnd, s.name, "other")
 		s.violations = append(s.violations, s.donor.run().Violations...)
 	}
-	s.locks.clocksFailed = s.locks.clocksFailed || s.donor.world.Now() > s.world.Now() // its records are from the future
+	s.locks.foreignTime = s.donor.world.Now()
 	n.dir, s.ledger.planted = s.donor.nodes[n.id-1].dir.clone(), true
 }

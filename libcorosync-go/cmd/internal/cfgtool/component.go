@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 )
 
 // Keys of the services that run beside the daemon.

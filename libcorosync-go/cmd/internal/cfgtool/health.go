@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 )
 
 // stateWaiting is the state of a service that waits for nodes.

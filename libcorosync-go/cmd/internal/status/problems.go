@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 )
 
 // ServiceProblem is the reason why a loaded service on one node is not serving.

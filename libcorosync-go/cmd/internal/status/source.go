@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"

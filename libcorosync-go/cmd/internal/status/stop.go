@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/problem"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 )
 
 // StopVerdict is the answer of --ok-to-stop.

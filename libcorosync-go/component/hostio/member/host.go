@@ -52,6 +52,7 @@ type Config struct {
 	Cluster           string
 	Log               replica.Log
 	Limits            replica.Limits
+	UnreadLog         bool
 }
 
 // Settings are those that a reload can change.

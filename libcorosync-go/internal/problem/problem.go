@@ -11,6 +11,8 @@ const (
 	Pattern = prefix + "*" + suffix
 	// NotResponding is the problem of a process that has stopped sending watchdog notifications.
 	NotResponding = "not responding"
+	// NotDurableAdvice is for a service that ignores its files. The command that forces the service follows it.
+	NotDurableAdvice = "Set that option on all nodes and restart the service. To ignore those files, which may start it empty, run: "
 
 	prefix, suffix = "runtime.components.", ".problem"
 )
@@ -29,7 +31,7 @@ func NeedsAdministrator(text string) bool {
 func Remedy(service, text string) string {
 	force := "corosync-cfgtool --force-primary " + service
 	if strings.Contains(text, "durable: yes") {
-		return "Set that option on all nodes and restart the service. To ignore those files, which may start it empty, run: " + force
+		return NotDurableAdvice + force
 	}
 	return "Restore its files, or run this on the node with the best state: " + force
 }
