@@ -6,6 +6,12 @@ import (
 	"slices"
 )
 
+// pendingBeat is a heartbeat of this member that has been delivered, but has not renewed the lease yet.
+type pendingBeat struct {
+	Heartbeat
+	place uint64
+}
+
 // Renew sends a heartbeat, if this member is in a primary. In a ring with quorum that waits for fencing or for a round, it sends
 // one too. That may only extend a lease that has not ended: until then, no other member has taken over what its clients own.
 func (m *Machine) Renew() {
@@ -47,15 +53,16 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 		return
 	}
 	m.options.Leases.Heard(from, beat.Duration)
-	if from == m.self && (current || m.extending()) && beat.Duration > 0 {
-		m.beat, m.beatPlace = beat, place
+	if from == m.self && (current || m.extending() || m.third && !m.judged) && beat.Duration > 0 {
+		m.beats = append(m.beats, pendingBeat{beat, place})
 	}
 }
 
-// renewed reports this member's heartbeat once it is safe.
+// renewed reports this member's heartbeats once they are safe. On a slow ring the latest one never is.
 func (m *Machine) renewed() {
-	if beat := m.beat; (m.active || m.extending()) && beat.Duration > 0 && m.beatPlace <= m.safe {
-		m.beat = Heartbeat{}
+	for len(m.beats) > 0 && m.beats[0].place <= m.safe && (m.active || m.extending()) {
+		beat := m.beats[0].Heartbeat
+		m.beats = m.beats[1:]
 		m.options.Leases.Renewed(beat)
 	}
 }

@@ -208,7 +208,7 @@ func (m *Machine) regroup() {
 	for i := range m.unstored {
 		m.unstored[i].index = 0
 	}
-	m.nonce, m.heres, m.saved, m.needs = 0, nil, nil, false
+	m.nonce, m.heres, m.saved, m.needs, m.beats = 0, nil, nil, false, nil
 	if !slices.Contains(m.members, m.self) {
 		m.phase = Outside
 		return
@@ -228,7 +228,7 @@ func (m *Machine) Formed(ring uint64) {
 	if !m.postponed {
 		m.previous = m.ring
 	}
-	m.judged, m.postponed, m.force, m.vacant = false, false, false, nil
+	m.judged, m.postponed, m.force, m.vacant, m.beats = false, false, false, nil, nil
 	m.ring, m.frozen, m.quorate, m.claimed, m.since = ring, true, false, false, 0
 	if m.plan != nil { // a session belongs to one ring
 		m.regroup()

@@ -44,6 +44,8 @@ type standing struct {
 	lineage []uint64
 	tip     uint64
 
+	beats []pendingBeat // delivered to the present members in the present ring
+
 	applying *entry
 	token    uint64
 }
@@ -73,8 +75,6 @@ type session struct {
 	confirmed map[Member]uint64
 	outgoing  []outflow
 	incoming  []io.Reader
-	beat      Heartbeat // own, delivered but not safe yet
-	beatPlace uint64
 }
 
 // Nodes tells the nodes of the ring, before Formed, and those of the configuration, whenever they change. configured is

@@ -15,6 +15,10 @@ var replicationMutants = []codeMutant{
 		{"now >= end+LeaseGrace", "now >= end+LeaseGrace || MUTANT && now >= end"}}},
 	{name: "a lease outlasts its heartbeat", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"	end := beat.Sent + beat.Duration\n", "	end := beat.Sent + beat.Duration\n	if MUTANT {\n		end += 2 * renewInterval\n	}\n"}}},
+	{name: "only the latest heartbeat counts", file: dirReplica + "lease.go", seeds: 1000, plan: "distant", edits: []edit{
+		{"		m.beats = append(", "		if MUTANT {\n			m.beats = nil\n		}\n		m.beats = append("}}},
+	{name: "the lease margin is fixed", file: dirMember + "lease.go", seeds: 1000, plan: "distant", edits: []edit{
+		{"	return s.Recovery +", "	if MUTANT {\n		return s.Recovery + s.Arbitration + minMargin\n	}\n	return s.Recovery +"}}},
 	{name: "unknown leases are not awaited", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"now >= l.resumeAt", "(now >= l.resumeAt || MUTANT)"}}},
 	{name: "the fencing gate opens at any response", file: dirMember + "gate.go", seeds: 1000, plan: "fenced", edits: []edit{
@@ -51,6 +55,7 @@ func forgottenOption(p *Plan) bool {
 }
 
 func withLeases(p *Plan) bool { return p.Service.State == stateLeases && !p.Service.Fencing }
+func distant(p *Plan) bool    { return withLeases(p) && p.TokenMs[0] == 10000 }
 func fencedPair(p *Plan) bool { return p.TwoNode && p.Service.Fencing && p.Faults["split"] > 0 }
 func durable(p *Plan) bool    { return p.Service.State == stateDurable && p.Faults["blackout"] > 0 }
 func diverging(p *Plan) bool  { return durable(p) && p.Nodes > 2 && p.Faults["lose tail"] > 0 }

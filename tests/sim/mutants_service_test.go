@@ -76,6 +76,7 @@ var plans = map[string]func(*Plan){
 	"lastMen": lastMen, "downscale": downscale,
 	"gaps": gaps, "cuts": cuts, "wide": wideWindow, "safe": safeUnderLoss,
 	"leases": servicePlans(withLeases), "fenced": servicePlans(fencedPair), "durable": servicePlans(durable), "diverging": servicePlans(diverging), "forgotten": servicePlans(forgottenOption),
+	"distant":      servicePlans(distant),
 	"administered": func(p *Plan) { *p = NewAdministeredPlan(p.Seed) },
 	"replaced":     func(p *Plan) { p.ReplaceEvery = 40 * time.Millisecond },
 	"large":        func(p *Plan) { p.Large, p.Clients, p.Burst = 0.5, 3, 10 },

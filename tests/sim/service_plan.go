@@ -47,8 +47,8 @@ func NewServicePlan(seed uint64) Plan {
 	delay := between(r, 500*time.Microsecond, 3*time.Millisecond)
 	p := Plan{
 		Seed: seed, Nodes: pick(r, 1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7), TokenMs: []int{pick(r, 300, 500, 1000)},
-		ColdStart: r.IntN(4) > 0, NoQuarantine: true,
-		Calm: simnet.Conditions{Delay: delay, Jitter: delay / 2}, Rough: simnet.Conditions{Delay: delay, Jitter: delay, Loss: pick(r, 0.05, 0.15, 0.3)},
+		ColdStart: r.IntN(4) > 0,
+		Calm:      simnet.Conditions{Delay: delay, Jitter: delay / 2}, Rough: simnet.Conditions{Delay: delay, Jitter: delay, Loss: pick(r, 0.05, 0.15, 0.3)},
 		ClientStep: between(r, 60*time.Millisecond, 400*time.Millisecond), Burst: pick(r, 1, 1, 3),
 		Service: ServicePlan{
 			State: pick(r, stateDurable, stateDurable, stateDurable, stateMemory, stateLeases, stateLeases),
@@ -58,9 +58,10 @@ func NewServicePlan(seed uint64) Plan {
 	d := draw{r, &p}
 	if r.IntN(4) == 0 {
 		d.scenario()
-	} else {
-		d.overlappingFaults()
+	} else if d.overlappingFaults(); d.oneIn(8) {
+		d.slowLinks(8)
 	}
+	p.NoQuarantine = d.oneIn(2)
 	p.normalize()
 	return p
 }
@@ -68,6 +69,14 @@ func NewServicePlan(seed uint64) Plan {
 // ringRecovery is how long the ring may take to form after a node has failed.
 func (p *Plan) ringRecovery() time.Duration {
 	return time.Duration(p.TokenMs[0])*time.Millisecond + consensusOf(p.TokenMs[0])
+}
+
+// slowLinks delays packets so that the token timeout has room for that many token rotations, or up to twice as many.
+func (d *draw) slowLinks(rotations int) {
+	p := d.p
+	longest := time.Duration(p.TokenMs[0]) * time.Millisecond / time.Duration(rotations*p.Nodes)
+	p.Calm.Delay = between(d.Rand, longest/2, longest)
+	p.Rough.Delay = p.Calm.Delay
 }
 
 func (d *draw) oneIn(n int) bool { return d.IntN(n) == 0 }

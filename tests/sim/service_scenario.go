@@ -21,7 +21,7 @@ func (d *draw) scenario() {
 	case stateMemory:
 		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking, d.successiveFailures)()
 	default:
-		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks, d.successiveFailures)()
+		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks, d.successiveFailures, d.distantNodes, d.busyHosts)()
 	}
 }
 
@@ -98,6 +98,39 @@ func (d *draw) sickDisks() {
 	d.add(Fault{Kind: pick(d.Rand, "power cut", "stop node", "kill service"), For: d.exp(duration)}, nodes[0])
 	d.add(Fault{Kind: "expect lease", For: duration}, nodes[1:]...)
 	d.p.Trouble += duration
+}
+
+// distantNodes has the failure of a node in a ring whose token rotation takes up to a 25th of its timeout.
+func (d *draw) distantNodes() {
+	d.p.TokenMs = []int{pick(d.Rand, 1000, 3000, 10000)}
+	d.slowLinks(25)
+	d.wait(d.p.ringRecovery()/2, d.p.ringRecovery())
+	d.p.Trouble += d.isolateNode()
+}
+
+// busyHosts has the failure of a node while daemons and services pause for up to a sixth of the token timeout.
+func (d *draw) busyHosts() {
+	p := d.p
+	p.Nodes, p.TokenMs = 3, []int{3600}
+	pauseUntil := func(end time.Duration) {
+		for p.Trouble < end {
+			pause := between(d.Rand, time.Millisecond, 600*time.Millisecond)
+			d.add(Fault{Kind: pick(d.Rand, "freeze node", "pause service", "pause"), For: pause, Time: pause}, d.someNodes(1+d.IntN(p.Nodes))...)
+			d.wait(2*pause, 4*pause)
+		}
+	}
+	d.wait(500*time.Millisecond, time.Second)
+	pauseUntil(3 * time.Second)
+	pauseUntil(p.Trouble + d.isolateNode())
+}
+
+// isolateNode cuts one node off. The others must keep their leases for the time that it returns.
+func (d *draw) isolateNode() time.Duration {
+	d.p.ClientStep = 50 * time.Millisecond // an owner polls its lease in these steps
+	nodes, duration := d.someNodes(d.p.Nodes), 2*d.p.ringRecovery()+maxPause
+	d.add(Fault{Kind: "partition", Groups: [][]int{nodes[:1], nodes[1:]}, For: untilHealed}, nodes[0])
+	d.add(Fault{Kind: "expect lease", For: duration}, nodes[1:]...)
+	return duration
 }
 
 // majorityRestart stops all nodes in any order, and starts any majority.

@@ -63,7 +63,7 @@ func (c *Core) Opened(record replica.Record, partial bool) {
 // Configure applies the settings.
 func (c *Core) Configure(s Settings) {
 	c.settings = s
-	c.lease.setDuration(s.Recovery + s.Arbitration + leaseMargin)
+	c.lease.setDuration(leaseDuration(s))
 	c.machine.MinorityQuorum(s.MinorityQuorum || c.config.Free)
 	if c.tellNodes(); c.gate.awaited != 0 {
 		c.evaluateQuorum()

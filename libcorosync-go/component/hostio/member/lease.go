@@ -9,11 +9,16 @@ import (
 
 const (
 	// LeaseGrace is the time between the end of a node's lease and the release of what its clients owned.
-	LeaseGrace = 500 * time.Millisecond
-	// leaseMargin is what a lease lasts longer than the recovery of the ring. It covers the renewal interval and a round.
-	leaseMargin   = 2500 * time.Millisecond
+	LeaseGrace    = 500 * time.Millisecond
+	minMargin     = 2500 * time.Millisecond
 	renewInterval = time.Second
 )
+
+// leaseDuration adds a margin to the timeouts of a membership change. It covers the renewal interval, and the token rotations
+// that form and synchronize the new ring. It grows with the timeouts, because slow networks and busy hosts have long ones.
+func leaseDuration(s Settings) time.Duration {
+	return s.Recovery + s.Arbitration + max(minMargin, s.Recovery/2)
+}
 
 // lease has the times of this member's lease and of the others'. It implements replica.Leases.
 type lease struct {
