@@ -54,6 +54,9 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 	}
 	m.options.Leases.Heard(from, beat.Duration)
 	if from == m.self && (current || m.extending() || m.third && !m.judged) && beat.Duration > 0 {
+		for len(m.beats) > 1 && m.beats[1].place <= m.safe { // without quorum, nothing else removes them
+			m.beats = m.beats[1:]
+		}
 		m.beats = append(m.beats, pendingBeat{beat, place})
 	}
 }
