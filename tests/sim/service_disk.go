@@ -24,6 +24,8 @@ type logFile struct {
 	image   []byte
 	records [][]byte
 	recency [2]uint64
+	// receiver is for the checks: the log lacked the history when its last session began.
+	receiver bool
 }
 
 func (d *directory) clone() *directory {

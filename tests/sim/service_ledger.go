@@ -164,7 +164,7 @@ func (l *ledger) checkWait() {
 	s.reach(nil, "waits for an administrator")
 	intact := func(n *serviceNode) bool {
 		r, file := n.dir.record, n.data.current().file
-		if file != nil && n.data.current().receiver && file.recency[1] < r.Last.Number {
+		if file != nil && file.receiver && file.recency[1] < r.Last.Number {
 			return false // the others may have committed changes during its unfinished transfer
 		}
 		return !slices.Contains(l.tampered, n) && r.Last.Number == max(l.lastSession, 1) && file != nil && l.current().minus(file.writes()).empty()

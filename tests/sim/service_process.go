@@ -50,7 +50,6 @@ type process struct {
 	oldRelease, served, retiring bool
 	paused, unkillable           bool
 	moving, loaded               bool // it is catching up, and has needed a snapshot
-	receiver                     bool // it lacked the history when its last session began
 	pausedAt                     clock.Instant
 	roundAt                      clock.Instant // when its last round began
 	phase                        replica.Phase
@@ -160,8 +159,8 @@ func (p *process) notePhase() {
 	case p.phase == before:
 	case p.phase == replica.Asking:
 		p.roundAt = p.s.world.Now()
-	case before == replica.Asking && p.phase != replica.Waiting:
-		p.receiver = p.phase == replica.Moving
+	case before == replica.Asking && p.phase != replica.Waiting && p.file != nil:
+		p.file.receiver = p.phase == replica.Moving
 	}
 }
 

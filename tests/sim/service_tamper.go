@@ -59,17 +59,22 @@ func (n *serviceNode) replaceHost(f *Fault) func() {
 	}
 }
 
+// restore replaces the directory by a copy from an earlier time.
+func (n *serviceNode) restore(backup *directory) {
+	n.dir = backup
+	var recorded uint64
+	for _, o := range n.s.nodes {
+		recorded = max(recorded, o.dir.record.Highest())
+	}
+	// Later sessions have vanished, so their tokens will identify other events.
+	maps.DeleteFunc(n.s.digests, func(e eventID, _ uint64) bool { return e.session > recorded })
+}
+
 // restoreLater takes a backup, and restores it when the fault ends.
 func (n *serviceNode) restoreLater(f *Fault) func() {
 	backup := n.dir.clone()
 	restore := tampering(func(*serviceNode, *Fault) {
-		n.dir = backup
-		var recorded uint64
-		for _, o := range n.s.nodes {
-			recorded = max(recorded, o.dir.record.Highest())
-		}
-		// Later sessions have vanished, so their tokens will identify other events.
-		maps.DeleteFunc(n.s.digests, func(e eventID, _ uint64) bool { return e.session > recorded })
+		n.restore(backup)
 		n.s.ledger.mayDiverge("older copy")
 	})
 	return func() {
@@ -101,5 +106,6 @@ func (n *serviceNode) copyForeign(*Fault) {
 		s.violations = append(s.violations, s.donor.run().Violations...)
 	}
 	s.locks.foreignTime = s.donor.world.Now()
-	n.dir, s.ledger.planted = s.donor.nodes[n.id-1].dir.clone(), true
+	s.ledger.planted = true
+	n.restore(s.donor.nodes[n.id-1].dir.clone())
 }
