@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 const (
@@ -44,11 +45,12 @@ func Service(key string) (name string, ok bool) {
 	return strings.CutSuffix(name, suffix)
 }
 
-var waiting = regexp.MustCompile(`^waiting for nodes? ((?:\d+(?:, |,|$))+)`)
+// waiting is compiled on first use, because services import this package too.
+var waiting = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^waiting for nodes? ((?:\d+(?:, |,|$))+)`) })
 
 // WaitingFor returns the nodes that a problem such as "waiting for nodes 2, 3, which ..." names. It is never nil.
 func WaitingFor(text string) []uint32 {
-	if match := waiting.FindStringSubmatch(text); match != nil {
+	if match := waiting().FindStringSubmatch(text); match != nil {
 		return Nodes(strings.ReplaceAll(match[1], ",", " "))
 	}
 	return []uint32{}
