@@ -49,11 +49,11 @@ type process struct {
 
 	oldRelease, served, retiring bool
 	paused, unkillable           bool
-	moving, loaded               bool // it is catching up, and has needed a snapshot
+	loaded                       bool // its catch-up has needed a snapshot
 	pausedAt                     clock.Instant
 	roundAt                      clock.Instant // when its last round began
-	phase                        replica.Phase
-	logged                       string // the last status
+	phase                        replica.Phase // at the end of the previous turn
+	logged                       string        // the last status
 }
 
 // start starts a process, if the daemon admits clients.
@@ -168,11 +168,10 @@ func (p *process) countPaths() {
 	if p.state == nil {
 		return
 	}
-	moving := p.machine.Phase() == replica.Moving
-	if p.moving && p.machine.Serving() && !p.loaded {
+	if p.phase == replica.Moving && p.machine.Serving() && !p.loaded {
 		p.s.reached["caught up without a snapshot"]++
 	}
-	if p.moving, p.loaded = moving, p.loaded && moving; p.core.Stalled() {
+	if p.loaded = p.loaded && p.machine.Phase() == replica.Moving; p.core.Stalled() {
 		p.s.reached["disk stalled"]++
 	}
 }
