@@ -14,6 +14,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/exporter"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 )
 
@@ -32,6 +33,7 @@ func main() {
 				Name: "timeout", Value: 4 * time.Second,
 				Usage: "wait at most `DURATION` for the daemon in each scrape",
 			},
+			webserver.Flag(),
 		},
 		Action: run,
 	}
@@ -56,6 +58,5 @@ func run(c *cli.Context) error {
 		return err
 	}
 	logger := log.New(os.Stderr, "", 0)
-	logger.Printf("metrics are at http://%s/metrics", l.Addr())
-	return exporter.New(tool.Daemon(), timeout, logger).Serve(ctx, l)
+	return exporter.New(tool.Daemon(), timeout, logger).Serve(ctx, l, c.String(webserver.ConfigFlag))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 )
 
 const (
@@ -148,36 +149,20 @@ var page = template.Must(template.New("").Parse(`<!DOCTYPE html>
 {{if .}}<p><strong>Cannot scrape the daemon:</strong> {{.}}.
 {{else}}<p>The local daemon is responding.
 {{end}}<p><a href="metrics">Metrics</a> for Prometheus.
-<p>Anyone with access to this port can read the names, addresses and votes of the nodes, the state of
+<p>Anyone with access to this page can read the names, addresses and votes of the nodes, the state of
 their links, and the names of IPC clients. The exporter is read-only.
 <p>See corosync-exporter(8) for the dashboard and alert rules.
 </html>
 `))
 
-// Serve answers on the listener until ctx ends.
-func (e *Exporter) Serve(ctx context.Context, l net.Listener) error {
-	server := &http.Server{
-		Handler:           e.Handler(),
-		ErrorLog:          e.log,
-		ReadHeaderTimeout: slack,
-		ReadTimeout:       slack,
-		WriteTimeout:      e.timeout + slack,
-		IdleTimeout:       2 * time.Minute, // longer than the usual time between scrapes
-		MaxHeaderBytes:    16 << 10,
-	}
-	stopped := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() {
-		defer close(stopped)
-		last, cancel := context.WithTimeout(context.Background(), slack)
-		defer cancel()
-		_ = server.Shutdown(last) // scrapes that take longer are cut off
-	})
-	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady) // nobody asked, or nobody listens
-	err := server.Serve(l)
-	if errors.Is(err, http.ErrServerClosed) {
-		<-stopped
-		return nil
-	}
-	stop()
-	return err
+// Serve answers on the listener until ctx ends. webConfig is the file for TLS and authentication, or empty.
+func (e *Exporter) Serve(ctx context.Context, l net.Listener, webConfig string) error {
+	return webserver.Server{
+		Handler: e.Handler(), ConfigFile: webConfig, Log: e.log,
+		ReadTimeout: slack, WriteTimeout: e.timeout + slack, StopTimeout: slack,
+		Ready: func(url string) {
+			e.log.Printf("metrics are at %s/metrics", url)
+			_, _ = daemon.SdNotify(false, daemon.SdNotifyReady) // nobody asked, or nobody listens
+		},
+	}.Serve(ctx, l)
 }

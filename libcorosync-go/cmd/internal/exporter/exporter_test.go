@@ -334,7 +334,7 @@ func TestServe(t *testing.T) {
 	e, _ := serve(node2(t).Services(), time.Minute)
 	ctx, cancel := context.WithCancel(t.Context())
 	end := make(chan error)
-	go func() { end <- e.Serve(ctx, l) }()
+	go func() { end <- e.Serve(ctx, l, "") }()
 	for path, code := range map[string]int{"/": 200, "/metrics": 200, "/other": 404} {
 		r, err := http.Get("http://" + l.Addr().String() + path)
 		if err != nil {
@@ -351,7 +351,7 @@ func TestServe(t *testing.T) {
 	if _, err := http.Get("http://" + l.Addr().String()); err == nil {
 		t.Error("it still answers")
 	}
-	if err := e.Serve(t.Context(), l); err == nil || errors.Is(err, http.ErrServerClosed) {
+	if err := e.Serve(t.Context(), l, ""); err == nil || errors.Is(err, http.ErrServerClosed) {
 		t.Errorf("a closed listener: %v", err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 )
 
@@ -22,6 +23,8 @@ var modifiers = map[string][]string{
 	"node":  {"incidents", "ok-to-stop", "mute", "unmute"},
 	"since": {"incidents"},
 	"for":   {"mute"},
+
+	webserver.ConfigFlag: {"web"},
 }
 
 // mode returns the option that selects what the tool does. The three oldest may be combined, and the first one wins.
@@ -44,7 +47,7 @@ func mode(c *cli.Context) (string, error) {
 		return "", fmt.Errorf("--%s cannot be combined with --%s", chosen[0], chosen[1])
 	}
 	name := strings.Join(chosen, "")
-	for _, option := range []string{"wait", "node", "since", "for"} {
+	for _, option := range []string{"wait", "node", "since", "for", webserver.ConfigFlag} {
 		if modes := modifiers[option]; c.IsSet(option) && !slices.Contains(modes, name) {
 			return "", fmt.Errorf("--%s applies only to --%s", option, strings.Join(slices.DeleteFunc(slices.Clone(modes), func(m string) bool { return m == "" }), ", --"))
 		}
@@ -63,7 +66,7 @@ func (r *runner) run(ctx context.Context, c *cli.Context) error {
 	asJSON, nodes := c.Bool("json"), c.StringSlice("node")
 	switch name {
 	case "web":
-		return r.web(ctx, c.String("web"))
+		return r.web(ctx, c.String("web"), c.String(webserver.ConfigFlag))
 	case "watch":
 		if asJSON {
 			return r.stream(ctx)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
@@ -39,6 +40,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.BoolFlag{Name: "check", Usage: "print failed health checks only; exit 1 if any fail"},
 			&cli.BoolFlag{Name: "watch", Aliases: []string{"w"}, Usage: "refresh every second (with --json: one line per update)"},
 			&cli.StringFlag{Name: "web", Usage: "serve a status page on `ADDRESS`, such as " + DefaultAddress},
+			webserver.Flag(),
 			&cli.BoolFlag{Name: "incidents", Usage: "print the incident history: why nodes left, and near misses"},
 			&cli.BoolFlag{Name: "nagios", Usage: "report as a monitoring plugin: exit 0 OK, 1 warning, 2 critical, 3 unknown"},
 			&cli.BoolFlag{Name: "ok-to-stop", Usage: "exit 0 if this node can stop without loss of quorum or data"},
@@ -208,11 +210,10 @@ func (r *runner) stream(ctx context.Context) error {
 }
 
 // web serves the page until the program is ended.
-func (r *runner) web(ctx context.Context, address string) error {
+func (r *runner) web(ctx context.Context, address, webConfig string) error {
 	l, err := nss.Host.ListenTCP(ctx, address)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(r.stdout, "http://%s/ serves the status page. Press Ctrl-C to stop.\n", l.Addr())
-	return serve(ctx, l, r.look)
+	return r.serve(ctx, l, webConfig, r.look)
 }

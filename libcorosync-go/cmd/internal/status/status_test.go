@@ -206,7 +206,8 @@ func TestWeb(t *testing.T) {
 	looks := make(chan error, 8)
 	ended := make(chan error)
 	go func() {
-		ended <- serve(ctx, l, func(context.Context) (*Cluster, error) {
+		r := runner{stdout: io.Discard, stderr: io.Discard}
+		ended <- r.serve(ctx, l, "", func(context.Context) (*Cluster, error) {
 			err := <-looks
 			return assemble(healthy(), 1, noon), err
 		})

@@ -4,14 +4,16 @@ import (
 	"context"
 	"embed"
 	"encoding/json"
-	"errors"
+	"fmt"
 	"io/fs"
+	"log"
 	"net"
 	"net/http"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 )
 
@@ -41,20 +43,17 @@ type sample struct {
 }
 
 // serve answers requests until ctx ends. Nothing can be changed through it.
-func serve(ctx context.Context, l net.Listener, look func(context.Context) (*Cluster, error)) error {
+func (r *runner) serve(ctx context.Context, l net.Listener, webConfig string, look func(context.Context) (*Cluster, error)) error {
 	b := &board{}
-	go b.watch(ctx, look)
 	const patience = 10 * time.Second
-	s := &http.Server{
-		Handler:           guard(b.handler(), l.Addr()),
-		ReadHeaderTimeout: patience, WriteTimeout: patience, IdleTimeout: time.Minute, MaxHeaderBytes: 1 << 14,
-	}
-	stop := context.AfterFunc(ctx, func() { s.Close() })
-	defer stop()
-	if err := s.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-		return err
-	}
-	return nil
+	return webserver.Server{
+		Handler: guard(b.handler(), l.Addr()), ConfigFile: webConfig, Log: log.New(r.stderr, "", 0),
+		ReadTimeout: patience, WriteTimeout: patience,
+		Ready: func(url string) {
+			go b.watch(ctx, look)
+			fmt.Fprintf(r.stdout, "%s/ serves the status page. Press Ctrl-C to stop.\n", url)
+		},
+	}.Serve(ctx, l)
 }
 
 func (b *board) handler() http.Handler {
@@ -70,7 +69,8 @@ func (b *board) handler() http.Handler {
 }
 
 // guard lets the browser load nothing from elsewhere. On the loopback interface it refuses names of other
-// machines: a page there could have its name point to this address, and read the cluster's state.
+// machines: a page there could have its name point to this address, and read the cluster's state. With TLS,
+// the browser checks the name against the certificate.
 func guard(h http.Handler, at net.Addr) http.Handler {
 	tcp, _ := at.(*net.TCPAddr)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -79,7 +79,7 @@ func guard(h http.Handler, at net.Addr) http.Handler {
 			host = name
 		}
 		ip := net.ParseIP(strings.Trim(host, "[]"))
-		if tcp != nil && tcp.IP.IsLoopback() && host != "localhost" && (ip == nil || !ip.IsLoopback()) {
+		if r.TLS == nil && tcp != nil && tcp.IP.IsLoopback() && host != "localhost" && (ip == nil || !ip.IsLoopback()) {
 			http.Error(w, "unknown host", http.StatusMisdirectedRequest)
 			return
 		}
