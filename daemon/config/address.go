@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // ParseAddr reads a numeric address as getaddrinfo(3) does. That includes the IPv4 forms of inet_aton(3): a part with a
@@ -43,8 +45,9 @@ func (c *Config) unresolved(kind, name, key string) error {
 	cause := "it has no address of the family that totem.ip_version (" + c.Totem.IPVersion + ") allows"
 	if _, numeric := ParseAddr(name); !numeric {
 		if _, err := lookupHost(c.env, name, c.Totem.IPVersion); err != nil {
-			cause = fmt.Sprintf("it is not an IP address, and cannot be resolved as a host name (%v)", err)
+			cause = fmt.Sprintf("it is not an IP address, and cannot be resolved as a host name (%s)",
+				strings.ReplaceAll(err.Error(), name, braceconf.Excerpt(name)))
 		}
 	}
-	return fmt.Errorf("failed to parse %s address '%s'%s: %s", kind, name, c.origin.of(key), cause)
+	return fmt.Errorf("failed to parse %s address '%s'%s: %s", kind, braceconf.Excerpt(name), c.origin.of(key), cause)
 }

@@ -103,7 +103,7 @@ func parseXML(file string, text []byte) (*element, Errors) {
 			}
 			return top.children[0], nil
 		case errors.As(err, &syntax):
-			return fail(syntax.Line, "XML: %s", syntax.Msg)
+			return fail(syntax.Line, "XML: %s", xmlProblem(syntax.Msg))
 		case err != nil:
 			return fail(line, "%v", err)
 		}
@@ -120,6 +120,16 @@ func parseXML(file string, text []byte) (*element, Errors) {
 			stack = stack[:len(stack)-1]
 		}
 	}
+}
+
+// xmlProblem removes the quotation from the errors that an unescaped & or quote in a password causes.
+func xmlProblem(message string) string {
+	for _, problem := range []string{"invalid character entity", "invalid XML name"} {
+		if strings.HasPrefix(message, problem) {
+			return problem
+		}
+	}
+	return message
 }
 
 // clusterConf makes the sections.

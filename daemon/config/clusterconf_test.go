@@ -194,7 +194,7 @@ func TestClusterConfErrors(t *testing.T) {
 		"<corosync/>":                            "1: the root element is <corosync>, but must be <cluster>",
 		"<cluster>":                              "1: XML: unexpected EOF",
 		"<cluster>\n<a></b></cluster>":           "2: XML: element <a> closed by </b>",
-		"<cluster>&file;</cluster>":              "1: XML: invalid character entity &file;",
+		"<cluster>&file;</cluster>":              "1: XML: invalid character entity",
 		"<cluster name='a' config_version='1'/>": "1: <cluster>: there is no <clusternode> in <clusternodes>",
 		`<?xml version="1.0" encoding="latin1"?><cluster/>`:                 `1: xml: opening charset "latin1": unsupported encoding "latin1": must be UTF-8`,
 		strings.Repeat("<cluster>", 40):                                     "1: <cluster>: elements are nested more than 32 deep",

@@ -156,7 +156,7 @@ func (l *loader) set(line int, key string, v icmap.Value) {
 		code := "CS_ERR_INVALID_PARAM"
 		switch err {
 		case icmap.ErrName:
-			code = "CS_ERR_NAME_TOO_LONG"
+			code, key = "CS_ERR_NAME_TOO_LONG", redactName(key)
 		case icmap.ErrFull:
 			code = "CS_ERR_NO_MEMORY"
 		}
@@ -167,6 +167,14 @@ func (l *loader) set(line int, key string, v icmap.Value) {
 	if l.tooMany = l.listed.overflows(key); l.tooMany {
 		l.fail(line, "too many nodes; the limit is %d", maxNodes)
 	}
+}
+
+// redactName keeps only the section of an invalid key, which may be a stray line with a secret.
+func redactName(key string) string {
+	if section, _, _ := strings.Cut(key, "."); known[section] {
+		return section + "." + braceconf.Redacted
+	}
+	return braceconf.Redacted
 }
 
 // str makes the value of a text; like a C string it ends at a NUL byte.
@@ -373,15 +381,15 @@ func (l *loader) value(it *item, key string, k *Key) (icmap.Value, bool) {
 			n, ok = uint8(m), err == nil && !strings.Contains(it.value, "_")
 		}
 		if !ok {
-			l.fail(it.line, "Value of key \"%s\" is expected to be %s, but \"%s\" was given", key, k.Refusal, it.value)
+			l.fail(it.line, "Value of key \"%s\" is expected to be %s, but \"%s\" was given", key, k.Refusal, braceconf.Excerpt(it.value))
 		}
 		return icmap.Uint8(n), ok
 	}
 	v, low, high, ok := number(it.value, k.Type)
 	if !ok && k.Type == icmap.TypeUint64 {
-		l.fail(it.line, "Value of key \"%s\" is expected to be unsigned integer, but \"%s\" was given", key, it.value)
+		l.fail(it.line, "Value of key \"%s\" is expected to be unsigned integer, but \"%s\" was given", key, braceconf.Excerpt(it.value))
 	} else if !ok {
-		l.fail(it.line, "Value of key \"%s\" is expected to be integer in range (%s..%s), but \"%s\" was given", key, low, high, it.value)
+		l.fail(it.line, "Value of key \"%s\" is expected to be integer in range (%s..%s), but \"%s\" was given", key, low, high, braceconf.Excerpt(it.value))
 	}
 	return v, ok
 }
@@ -443,7 +451,7 @@ func (l *loader) uidgid(it *item) {
 			id, ok = l.account(it, l.env.UID)
 		}
 		if !ok {
-			l.fail(it.line, "The '%s' user is not found in /etc/passwd, please read the documentation.", it.value)
+			l.fail(it.line, "The '%s' user is not found in /etc/passwd, please read the documentation.", braceconf.Excerpt(it.value))
 			return
 		}
 	case "gid":
@@ -451,7 +459,7 @@ func (l *loader) uidgid(it *item) {
 			id, ok = l.account(it, l.env.GID)
 		}
 		if !ok {
-			l.fail(it.line, "The '%s' group is not found in /etc/group, please read the documentation.", it.value)
+			l.fail(it.line, "The '%s' group is not found in /etc/group, please read the documentation.", braceconf.Excerpt(it.value))
 			return
 		}
 	default:

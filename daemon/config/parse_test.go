@@ -88,7 +88,7 @@ func TestSyntaxErrors(t *testing.T) {
 		{"missing in two", "abc {\ndef {\n}\n", 3, "Missing closing brace"},
 		{"long section", "totem {\n" + strings.Repeat("s", 250) + " {\n", 2, "Start of section makes total cmap path too long"},
 		{"long key", "totem {\n" + strings.Repeat("k", 250) + ": 1\n}", 2, "New key makes total cmap path too long"},
-		{"characters", "totem {\nzo rk: 1\n}", 2, `Can't store key "totem.zo rk" into icmap, returned error is CS_ERR_NAME_TOO_LONG`},
+		{"characters", "totem {\nzo rk: 1\n}", 2, `Can't store key "totem.[redacted]" into icmap, returned error is CS_ERR_NAME_TOO_LONG`},
 		{"no key", "totem {\n: 1\n}", 2, "Key name can't be empty"},
 		{"u64", "totem {\nconfig_version: x\n}", 2, `Value of key "totem.config_version" is expected to be unsigned integer, but "x" was given`},
 		{"in uidgid", "uidgid {\nuid: 1\nx {\n}\n}", 3, "Subsections are not allowed within uidgid section"},

@@ -24,7 +24,7 @@ func TestRefusedReloadChangesNothing(t *testing.T) {
 		"from 10.99.0.2 to 10.99.0.7": strings.Replace(plain, "10.99.0.2", "10.99.0.7", 1),
 		"'nohost'":                    strings.Replace(plain, "10.99.0.2", "nohost", 1),
 		"different knet transport":    withNodes(2, "interface {\nlinknumber: 0\nknet_transport: sctp\n}"),
-		"'xxxx":                       strings.Replace(plain, "10.99.0.2", strings.Repeat("x", 200), 1),
+		"'xxxx":                       strings.Replace(plain, "10.99.0.2", strings.Repeat("x", 126), 1),
 		"refused by the transport":    plain,
 	} {
 		t.Run(reason, func(t *testing.T) {

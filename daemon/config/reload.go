@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -181,7 +182,7 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		case "active", "passive", "rr":
 			next.Totem.LinkMode = s
 		default:
-			log.Errorf("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.", s)
+			log.Errorf("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.", braceconf.Excerpt(s))
 		}
 	} else {
 		next.Totem.LinkMode = "passive"

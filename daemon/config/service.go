@@ -6,6 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -17,7 +18,7 @@ func (l *loader) setDurable(name, durable *item) {
 	switch {
 	case durable == nil:
 	case durable.value != "yes" && durable.value != "no":
-		l.fail(durable.line, "service.durable is %q, but must be yes or no", durable.value)
+		l.fail(durable.line, "service.durable is %q, but must be yes or no", braceconf.Excerpt(durable.value))
 	case name == nil || name.value == "":
 		l.fail(durable.line, "service.durable requires a name in the same service section")
 	case durable.value == "yes" && slices.Contains(ephemeralServices, name.value):

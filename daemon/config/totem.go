@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // Load reads a configuration file into m, computes everything from it and
@@ -178,7 +179,7 @@ func (c *Crypto) read(m *icmap.Map, env Env) error {
 		if pe := (*fs.PathError)(nil); errors.As(err, &pe) && pe.Op == "read" {
 			verb = "read"
 		}
-		return fmt.Errorf("Could not %s %s: %s", verb, path, reason(err))
+		return fmt.Errorf("Could not %s %s: %s", verb, braceconf.Excerpt(path), reason(err))
 	}
 	if len(key) < keyMinBytes {
 		return fmt.Errorf("Could only read %d bits of minimum %d bits from %s.", len(key)*8, keyMinBytes*8, path)
@@ -511,16 +512,16 @@ func (c *Config) readMembers(m *icmap.Map, local int) error {
 			if id == 0 && t.Transport != Knet {
 				if first, err := m.GetString(fmt.Sprintf("nodelist.node.%d.ring0_addr", pos)); err == nil {
 					if id, ok = c.generatedID(first); !ok {
-						return fmt.Errorf("An IPV6 network requires that a node ID be specified for address '%s'.%s", addr, c.origin.of(k))
+						return fmt.Errorf("An IPV6 network requires that a node ID be specified for address '%s'.%s", braceconf.Excerpt(addr), c.origin.of(k))
 					}
 					_ = m.SetUint32(idKey, id) // corosync-cfgtool reads it there
 				}
 			}
 			if t.Transport == Knet && id == 0 {
-				return fmt.Errorf("Knet requires an explicit nodeid to be specified for address '%s'.%s", addr, c.origin.of(k))
+				return fmt.Errorf("Knet requires an explicit nodeid to be specified for address '%s'.%s", braceconf.Excerpt(addr), c.origin.of(k))
 			}
 			if t.Transport == Knet && id >= maxKnetNode {
-				return fmt.Errorf("Knet requires nodeid to be less than %d for address '%s'.%s", maxKnetNode, addr, c.origin.of(idKey))
+				return fmt.Errorf("Knet requires nodeid to be less than %d for address '%s'.%s", maxKnetNode, braceconf.Excerpt(addr), c.origin.of(idKey))
 			}
 			a, ok := resolve(c.env, addr, t.IPVersion)
 			if !ok {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // parseError prefixes a text as the C daemon does.
@@ -68,7 +69,7 @@ func (c *Config) Validate(m *icmap.Map) error {
 	switch t.LinkMode {
 	case "active", "passive", "rr":
 	default:
-		bad("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.%s", t.LinkMode, c.origin.of("totem.link_mode"))
+		bad("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.%s", braceconf.Excerpt(t.LinkMode), c.origin.of("totem.link_mode"))
 	}
 	if t.Transport != Knet && configured > 1 {
 		bad("%d is too many configured interfaces for non-Knet transport.", configured)

@@ -33,7 +33,7 @@ func (s *scanner) checkClosed() error {
 	case s.dialect == Fence:
 		return &Error{s.open[1].Line, "the device section is not closed"}
 	case s.dialect == AMF:
-		return &Error{in.Line, fmt.Sprintf("the block %q is not closed", in.Name)}
+		return &Error{in.Line, "the block is not closed"}
 	}
 	return &Error{s.line, "Missing closing brace"}
 }

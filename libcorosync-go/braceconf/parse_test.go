@@ -32,7 +32,7 @@ var examples = []struct {
 	{Fence, "a { # c\rk: v # c\rb {\rp: x #{\r} # c\r}", "a(k=v;b(p=x #{;))", ""},
 	{Fence, "\xff\xfe#\x00", "", "UTF-16"},
 	{AMF, "\ufeffa = b {\r\nx: y # z\r\n}", "a = b(x: y # z=;)", ""},
-	{AMF, "a {\nb {\n", "a(b())", `2: the block "b" is not closed`},
+	{AMF, "a {\nb {\n", "a(b())", `2: the block is not closed`},
 	{AMF, "\xfe\xff\x00#", "", "UTF-16"},
 	{AMF, "a {\r}\r", "", "carriage return"},
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // duplicates reports statements that override each other.
@@ -29,7 +30,7 @@ func (l *linter) duplicates() {
 	names := map[string]int{}
 	for _, s := range config.Find(l.top, "nodelist.node.name") {
 		if line, seen := names[s.Value]; seen {
-			l.report(s.Line, "the node name %q is also used in line %d; give each node its own", s.Value, line)
+			l.report(s.Line, "the node name %q is also used in line %d; give each node its own", braceconf.Excerpt(s.Value), line)
 		}
 		names[s.Value] = s.Line
 	}
@@ -54,11 +55,11 @@ func (l *linter) links() {
 	for _, s := range config.Find(l.top, "totem.interface") {
 		link := cmp.Or(config.Last(s.Body, "linknumber").Value, "0")
 		if ring := config.Last(s.Body, "ringnumber"); ring.Line != 0 && ring.Value != link {
-			l.report(ring.Line, "ringnumber is ignored, so this section configures link %s; rename it to linknumber", link)
+			l.report(ring.Line, "ringnumber is ignored, so this section configures link %s; rename it to linknumber", braceconf.Excerpt(link))
 			continue
 		}
 		if line, ok := seen[link]; ok {
-			l.report(s.Line, "the interface section in line %d also configures link %s; set linknumber, or merge them", line, link)
+			l.report(s.Line, "the interface section in line %d also configures link %s; set linknumber, or merge them", line, braceconf.Excerpt(link))
 		}
 		seen[link] = s.Line
 	}

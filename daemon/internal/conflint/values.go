@@ -7,6 +7,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
 // switches are the keys for which any other value than these two silently selects the default.
@@ -52,7 +53,7 @@ func (l *linter) value(name string, key *config.Key, s *config.Statement) {
 func (l *linter) stray(name string, s *config.Statement) bool {
 	switch v := s.Value; {
 	case hasComment(v):
-		l.report(s.Line, "the comment is part of the value of %s, %q; move it to its own line", name, v)
+		l.report(s.Line, "the comment is part of the value of %s; move it to its own line", name)
 	case len(v) > 1 && strings.ContainsAny(v[:1], `"'`) && v[0] == v[len(v)-1]:
 		l.report(s.Line, "the quotes are part of the value of %s; remove them", name)
 	case strings.HasSuffix(v, ";") || strings.HasSuffix(v, ","):
@@ -93,7 +94,7 @@ func (l *linter) switchValue(name string, key *config.Key, s *config.Statement) 
 	if name == "totem.secauth" && !l.hasCipher {
 		effect = ", so traffic is NOT encrypted"
 	}
-	l.report(s.Line, "%s is %q, which is read as %s%s; %s", name, s.Value, key.Default, effect, fix)
+	l.report(s.Line, "%s is %q, which is read as %s%s; %s", name, braceconf.Excerpt(s.Value), key.Default, effect, fix)
 }
 
 func (l *linter) loggingValue(name string, s *config.Statement) {
@@ -110,7 +111,7 @@ func (l *linter) loggingValue(name string, s *config.Statement) {
 	default:
 		return
 	}
-	l.report(s.Line, "%s is %q, but must be one of: %s", name, s.Value, choices)
+	l.report(s.Line, "%s is %q, but must be one of: %s", name, braceconf.Excerpt(s.Value), choices)
 }
 
 // address reports an IPv4 address whose leading zeros change its value.

@@ -92,7 +92,7 @@ func (s *section) number(key string, missing, least, most int) int {
 	v, line := s.text(key, strconv.Itoa(missing))
 	n, err := strconv.Atoi(v)
 	if err != nil || n < least || n > most {
-		s.fail(line, "%s is %q, want a number from %d to %d", key, v, least, most)
+		s.fail(line, "%s is %q, want a number from %d to %d", key, braceconf.Excerpt(v), least, most)
 	}
 	return n
 }
@@ -102,7 +102,7 @@ func (s *section) choice(key string, values ...string) int {
 	v, line := s.text(key, values[0])
 	i := slices.Index(values, v)
 	if i < 0 {
-		s.fail(line, "%s is %q, want one of: %s", key, v, strings.Join(values, ", "))
+		s.fail(line, "%s is %q, want one of: %s", key, braceconf.Excerpt(v), strings.Join(values, ", "))
 		return 0
 	}
 	return i
@@ -117,10 +117,10 @@ func (s *section) blocks(key string) (list []*section, names []string) {
 			s.fail(e.Line, "%s needs a name without spaces, commas and =", key)
 		}
 		if seen[names[i]] {
-			s.fail(e.Line, "%s %s is defined twice", key, names[i])
+			s.fail(e.Line, "%s %s is defined twice", key, braceconf.Excerpt(names[i]))
 		}
 		seen[names[i]] = true
-		list = append(list, newSection(e, key+" "+names[i], s.problem))
+		list = append(list, newSection(e, key+" "+braceconf.Excerpt(names[i]), s.problem))
 	}
 	return list, names
 }
@@ -151,9 +151,18 @@ func (s *section) done() {
 	for _, e := range s.entries {
 		key, _, _ := strings.Cut(e.Name, "=")
 		if key = strings.TrimSpace(key); !s.allowed[key] && !s.full() {
-			s.fail(e.Line, "unknown key %q in %s, want one of: %s", key, s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
+			s.fail(e.Line, "unknown key %q in %s, want one of: %s", quotableKey(key), s.name, strings.Join(slices.Sorted(maps.Keys(s.allowed)), ", "))
 		}
 	}
+}
+
+// quotableKey hides a line that does not resemble a key. It may be a stray argument or environment variable.
+func quotableKey(key string) string {
+	if strings.HasPrefix(key, "saf") || strings.HasPrefix(key, "saAmf") {
+		key, _, _ = strings.Cut(key, ":")
+		return braceconf.Excerpt(key)
+	}
+	return braceconf.Redacted
 }
 
 // sorted joins the problems in the order of their lines.

@@ -25,3 +25,16 @@ func TestNormalIsStable(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestErrorsQuoteNoSecret(t *testing.T) {
+	for _, lines := range []string{
+		"SECRET", "--password SECRET", "PASSWORD=SECRET", "saAmfCompInstantiateCmdArgv -p SECRET", "saAmfCompCmdEnv:SECRET",
+		"saAmfCompInstantiateCmd = run SECRET", "saAmfCompCategory = sa_aware # SECRET", "saAmfCompCleanupTimeout = 1 # SECRET",
+		"saAmfCompCmdEnv {\nA=SECRET{\n}\n}", "safHealthcheckKey = a # SECRET {\nx\n}", strings.Repeat("A=SECRET{\n", 9),
+	} {
+		text := strings.Replace(conf("", 1, "x"), "safComp = A {", "safComp = A {\n"+lines, 1)
+		if _, err := Parse(text); err == nil || strings.Contains(err.Error(), "SECRET") {
+			t.Errorf("%q: %v", lines, err)
+		}
+	}
+}

@@ -182,7 +182,7 @@ func (m *Model) application(s *section, suffix string) {
 		g := 0
 		if by, line := it.text("saAmfSIProtectedbySG", ""); by != "" || len(groups) > 1 {
 			if g = slices.Index(names, by); g < 0 {
-				it.fail(line, "saAmfSIProtectedbySG is %q, want one of: %s", by, strings.Join(names, ", "))
+				it.fail(line, "saAmfSIProtectedbySG is %q, want one of: %s", braceconf.Excerpt(by), strings.Join(names, ", "))
 				continue
 			}
 		}
@@ -221,7 +221,7 @@ func (m *Model) unit(s *section, name, path string) *Unit {
 	u := &Unit{Name: name}
 	node, line := s.need("saAmfSUHostedByNode")
 	if !slices.ContainsFunc(m.Nodes, func(n *Node) bool { return n.Name == node }) {
-		s.fail(line, "saAmfSUHostedByNode is %q, which is not a safAmfNode", node)
+		s.fail(line, "saAmfSUHostedByNode is %q, which is not a safAmfNode", braceconf.Excerpt(node))
 	}
 	u.Node = node
 	s.ignore("saAmfSUNumComponents", "saAmfSUIsExternal", "saAmfSUFailover")
@@ -311,11 +311,11 @@ func (g *Group) item(s *section, name string, kinds []string) {
 		}
 		var line int
 		if p.Type, line = c.need("saAmfCSTypeName"); !slices.Contains(kinds, p.Type) {
-			c.fail(line, "saAmfCSTypeName is %q, want one of: %s", p.Type, strings.Join(kinds, ", "))
+			c.fail(line, "saAmfCSTypeName is %q, want one of: %s", braceconf.Excerpt(p.Type), strings.Join(kinds, ", "))
 		}
 		for _, u := range g.Units {
 			if u.takes(p.Type) < 0 {
-				c.fail(line, "no component of %s has %s among its saAmfCompCsTypes", u.Name, p.Type)
+				c.fail(line, "no component of %s has %s among its saAmfCompCsTypes", u.Name, braceconf.Excerpt(p.Type))
 			}
 		}
 		attributes, names := c.take("safCSIAttr", true)

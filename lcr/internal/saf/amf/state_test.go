@@ -248,7 +248,7 @@ func TestErrorsOfConfiguration(t *testing.T) {
 		{"safComp = A {", "safComp = A {\nsaAmfCompInstantiateCmd = run", `needs a path that begins with /, or clccli_path`},
 		{"safComp = A {", "safComp = A {\nsaAmfCompCategory = proxied", `saAmfCompCategory is "proxied", want one of: sa_aware`},
 		{"safAmfCluster = C {", "}", `1: unmatched }`},
-		{"safCSType = a {\n}\n}\n}", "safCSType = a {", `the block "safCSType = a" is not closed`},
+		{"safCSType = a {\n}\n}\n}", "safCSType = a {", `the block is not closed`},
 		{"safAmfCluster = C", "cluster", `want one safAmfCluster block`},
 	} {
 		text := strings.Replace(good, c.from, c.to, 1)
