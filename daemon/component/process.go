@@ -18,6 +18,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/sched"
 	"github.com/corosync-go/corosync/daemon/loop"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // process is a running program.
@@ -277,11 +278,11 @@ func (s *Supervisor) said(c *component, p *process) {
 					p.extend(by)
 				}
 			case "X_WARNING":
-				s.cfg.Log.Warningf("service %s: %s", c.Name, printable(value))
+				s.cfg.Log.Warningf("service %s: %s", c.Name, printable(ipcmsg.WithoutAgentOutput(value)))
 			case "X_NOTICE":
 				s.cfg.Log.Noticef("service %s: %s", c.Name, printable(value))
 			case "X_STATUS":
-				p.Problem = printable(value)
+				p.Problem = printable(ipcmsg.WithoutAgentOutput(value))
 				s.publishProblem(c)
 			case "X_SERVICE_1X":
 				if n, err := strconv.Atoi(value); err == nil && n >= 0 {

@@ -39,7 +39,7 @@ func (r *Recorder) Fenced(result ipcmsg.FenceResult) bool {
 	}) {
 		return valid
 	}
-	detail := printable(result.Detail)
+	detail := printable(ipcmsg.WithoutAgentOutput(result.Detail))
 	rec := r.newRecord(ipcmsg.IncidentFencing, r.env.Turns.Now(), 0)
 	rec.Cause, rec.Nodes, rec.Summary, rec.Evidence = result.Cause, nodes, r.name(result.Node)+phrase, []string{detail}
 	rec.Basis = basis{From: result.Ring, To: result.Ring}

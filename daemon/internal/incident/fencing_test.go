@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -47,4 +48,23 @@ func TestFenceResults(t *testing.T) {
 	if len(r.records) != before+2 || last.Summary != "b was fenced" || last.Evidence[0] != "by?" || last.Failure() {
 		t.Errorf("%d new incidents, the last is %+v", len(r.records)-before, last.Incident)
 	}
+}
+
+func TestAgentOutputOfEarlierReleasesIsDropped(t *testing.T) {
+	const detail = "on node 1: fence_x (line 1): exit status 1: SECRET"
+	dir := t.TempDir()
+	r := start(Load(dir, ""))
+	check := func() {
+		t.Helper()
+		if all := bytes.Join(r.Incidents(0), nil); !bytes.Contains(all, []byte(`exit status 1"`)) || bytes.Contains(all, []byte("SECRET")) {
+			t.Errorf("%s", all)
+		}
+	}
+	r.Fenced(ipcmsg.FenceResult{Node: 2, Cause: ipcmsg.CauseFenceFailed, Detail: detail})
+	check()
+	stored := r.records[len(r.records)-1]
+	stored.Evidence, stored.encoded = []string{detail}, nil
+	r.Close(wire.Departure{Reason: wire.DepartureStopped})
+	r = start(Load(dir, ""))
+	check()
 }

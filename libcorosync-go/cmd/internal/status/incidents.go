@@ -33,6 +33,9 @@ func (s *Source) incidents(ctx context.Context, limit int) ([]view.Incident, err
 			return []view.Incident{}, nil
 		case errors.Is(err, cserr.TryAgain) && call.Pause(ctx, 10*time.Millisecond) == nil: // just after a live upgrade
 		default:
+			for i := range list {
+				list[i].DropAgentOutput() // the daemon may not have been upgraded yet
+			}
 			return list, err
 		}
 	}
@@ -88,6 +91,7 @@ func parseIncidents(path string, file io.Reader) ([]view.Incident, error) {
 		}
 		var x view.Incident
 		if json.Unmarshal(lines.Bytes(), &x) == nil { // the daemon reports damaged lines
+			x.DropAgentOutput()
 			list = append(list, x)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ServiceProblem is the reason why a loaded service on one node is not serving.
@@ -19,7 +20,8 @@ type ServiceProblem struct {
 func (n *Node) readServiceProblems() {
 	for _, key := range slices.Sorted(maps.Keys(n.keys)) {
 		if name, ok := problem.Service(key); ok && n.keys[key] != "" {
-			n.ServiceProblems = append(n.ServiceProblems, ServiceProblem{name, n.keys[key], problem.WaitingFor(n.keys[key])})
+			text := ipcmsg.WithoutAgentOutput(n.keys[key])
+			n.ServiceProblems = append(n.ServiceProblems, ServiceProblem{name, text, problem.WaitingFor(text)})
 		}
 	}
 }
