@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/printable"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
@@ -143,8 +144,8 @@ func (s *source) close() {
 }
 
 // valid makes a label of a text. Names come from configurations and from programs, so they may be
-// no UTF-8.
-func valid(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
+// no UTF-8, or have control characters. Callers compare the results, so that no two series have the same labels.
+func valid(text string) string { return printable.Escape(strings.ToValidUTF8(text, "\uFFFD"), "") }
 
 func (r *reading) add(f *family, value float64, labels ...string) {
 	r.metrics = append(r.metrics, prometheus.MustNewConstMetric(f.desc, f.kind, value, labels...))
@@ -407,7 +408,7 @@ func (r *reading) readLinks() error {
 		for i, l := range status.Links {
 			if l.Enabled {
 				r.nodes[position].links = append(r.nodes[position].links, i)
-				links[i].address = l.Src
+				links[i].address = valid(l.Src)
 				links[i].bad = links[i].bad || n.member && n.id != r.local && !l.Connected
 			}
 		}
