@@ -11,15 +11,15 @@ const configPath = "/etc/corosync/corosync.conf"
 
 // localConfig is what the tool needs from corosync.conf while no daemon runs.
 type localConfig struct {
-	text                       string
-	err                        error
-	stateDir, logfile, keyfile string
-	nodes                      []*Node
+	text              string
+	err               error
+	stateDir, logfile string
+	nodes             []*Node
 }
 
 func readLocalConfig() localConfig {
 	text, err := braceconf.ReadFile(configPath)
-	c := localConfig{text: strings.ToValidUTF8(string(text), "?"), stateDir: "/var/lib/corosync", keyfile: "/etc/corosync/authkey"}
+	c := localConfig{text: strings.ToValidUTF8(string(text), "?"), stateDir: "/var/lib/corosync"}
 	body, tooLong := braceconf.Parse(c.text, braceconf.Lenient) // a syntax error may be why no daemon runs
 	if c.err = err; tooLong != nil {
 		c.err = fmt.Errorf("%s:%w", configPath, tooLong)
@@ -30,7 +30,7 @@ func readLocalConfig() localConfig {
 
 // collect takes the keys from any section, because a damaged file may lack a brace. node receives those of a node.
 func (c *localConfig) collect(body []braceconf.Statement, node *Node) {
-	fields := map[string]*string{"state_dir": &c.stateDir, "logfile": &c.logfile, "keyfile": &c.keyfile, "name": &node.Name}
+	fields := map[string]*string{"state_dir": &c.stateDir, "logfile": &c.logfile, "name": &node.Name}
 	for _, s := range body {
 		switch {
 		case s.Section:

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
@@ -174,9 +174,6 @@ func (r *runner) once(ctx context.Context, asJSON, check bool) error {
 	return err
 }
 
-// upperControls are the control characters that encoding/json leaves as they are.
-var upperControls = regexp.MustCompile(`[\x{7f}-\x{9f}]`)
-
 func (r *runner) encode(v any, indent string) error {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -184,9 +181,7 @@ func (r *runner) encode(v any, indent string) error {
 	if err := e.Encode(v); err != nil {
 		return err
 	}
-	_, err := io.WriteString(r.stdout, upperControls.ReplaceAllStringFunc(b.String(), func(c string) string {
-		return fmt.Sprintf(`\u%04x`, []rune(c)[0])
-	}))
+	_, err := io.WriteString(r.stdout, tool.PrintableJSON(b.String()))
 	return err
 }
 

@@ -1,21 +1,36 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/disclose"
 )
 
 // perNodeKeys may differ between nodes without harm.
 var perNodeKeys = []string{"totem.keyfile", "totem.udp_segmentation", "totem.crypto_model", "quorum.cancel_wait_for_all"}
 
+// setting is a cmap key with its value.
+type setting struct{ key, value string }
+
+// difference describes a setting of two nodes, without what may be a secret.
+func difference(label string, ours, theirs setting, own, other *Node) string {
+	key := cmp.Or(ours.key, theirs.key)
+	if !disclose.KnownKey(key) {
+		label = "the unknown key " + disclose.Name(key)
+	}
+	return fmt.Sprintf("%s is %q on %s and %q on %s", label, disclose.Value(key, ours.value), own.called(), disclose.Value(key, theirs.value), other.called())
+}
+
 // settings returns the keys that should be equal on all nodes, with each nodelist entry under its node ID.
 //
 // The addresses of reachable nodes are left out. They evidently work, and behind 1:1 NAT each node lists its own private address.
-func (n *Node) settings(reachable map[string]bool) map[string]string {
-	shared := map[string]string{}
+func (n *Node) settings(reachable map[string]bool) map[string]setting {
+	shared := map[string]setting{}
 	for key, value := range n.keys {
 		rest, listed := strings.CutPrefix(key, "nodelist.node.")
 		position, word, _ := strings.Cut(rest, ".")
@@ -25,9 +40,9 @@ func (n *Node) settings(reachable map[string]bool) map[string]string {
 			if strings.HasSuffix(word, "_addr") && reachable[id] {
 				value = "set"
 			}
-			shared[word+" of node "+id] = value
+			shared[word+" of node "+id] = setting{key, value}
 		case listed || (strings.HasPrefix(key, "totem.") || strings.HasPrefix(key, "quorum.")) && !slices.Contains(perNodeKeys, key):
-			shared[key] = value
+			shared[key] = setting{key, value}
 		}
 	}
 	return shared
@@ -63,12 +78,12 @@ func (c *Cluster) checkSettings(add adder) {
 		}
 		theirs, keys := n.settings(reachable), slices.Collect(maps.Keys(ours))
 		keys = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(keys, maps.Keys(theirs)))))
-		if keys = slices.DeleteFunc(keys, func(key string) bool { return ours[key] == theirs[key] }); len(keys) == 0 {
+		if keys = slices.DeleteFunc(keys, func(key string) bool { return ours[key].value == theirs[key].value }); len(keys) == 0 {
 			continue
 		}
 		var texts []string
 		for _, key := range keys[:min(len(keys), 3)] {
-			texts = append(texts, fmt.Sprintf("%s is %q on %s and %q on %s", key, ours[key], own.called(), theirs[key], n.called()))
+			texts = append(texts, difference(key, ours[key], theirs[key], own, n))
 		}
 		if len(keys) > len(texts) {
 			texts = append(texts, fmt.Sprintf("and %d more", len(keys)-len(texts)))

@@ -18,6 +18,9 @@ func EscapeJSON(b []byte) string { return escape(b, false) }
 // Printable replaces the characters that a terminal would interpret.
 func Printable(text string) string { return printable.Text(text) }
 
+// PrintableJSON escapes those characters in a JSON document.
+func PrintableJSON(document string) string { return printable.JSON(document) }
+
 func escape(b []byte, signed bool) string {
 	var s strings.Builder
 	for _, c := range b {
