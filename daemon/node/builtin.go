@@ -84,6 +84,7 @@ func Reader(interfaces string) (config.Reader, error) {
 func newCPG(n *Node) service.Engine {
 	e := cpg.New()
 	e.CRules = n.env.CRules
+	e.AuthorizeMember = n.env.AuthorizeMember
 	n.groups = e
 	return e
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/lcr"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 )
@@ -84,6 +85,8 @@ type Env struct {
 
 	// Pass, optional, gives a client of corosync 1.x to a service beside the daemon; see ipcserver.Config.
 	Pass func(service int, hello []byte, fd int) bool
+	// AuthorizeMember, optional, reserves the process groups of services; see cpg.Engine.
+	AuthorizeMember func(service string, uid, pid int, contested bool) cserr.Error
 
 	// Diagnosis, optional, enables the incident history.
 	Diagnosis *Diagnosis

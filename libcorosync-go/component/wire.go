@@ -8,6 +8,7 @@ import (
 	"net"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Frames between client and server: length of the rest, kind, number of the request, body.
@@ -107,4 +108,4 @@ func address(name string) *net.UnixAddr {
 }
 
 // Group is the process group of a service.
-func Group(name string) []byte { return []byte("component " + name) }
+func Group(name string) []byte { return []byte(ipcmsg.ComponentGroupPrefix + name) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -41,6 +42,9 @@ type Engine struct {
 	//   - Clients are told of leaves of processes that nobody knows.
 	//   - Clients are told of a ring with the members of the one before.
 	CRules bool `handover:"CRules"`
+	// AuthorizeMember, optional, decides whether a process may join the group of a service. contested says that a local
+	// member belongs to another user.
+	AuthorizeMember func(service string, uid, pid int, contested bool) cserr.Error `handover:"-"`
 
 	nextHandle  uint64 `handover:"nextHandle"`
 	maps        int    `handover:"maps"` // zero copy maps of all connections

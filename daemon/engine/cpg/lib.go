@@ -53,6 +53,9 @@ func (e *Engine) libJoin(c service.Conn, req []byte) {
 
 func (e *Engine) join(cl *client, r ipcmsg.CPGJoinRequest) cserr.Error {
 	name := string(r.Group)
+	if res := e.authorizeJoin(cl.conn, name); res != cserr.OK {
+		return res
+	}
 	g := e.groups[name]
 	if g != nil {
 		for _, other := range g.clients {
@@ -108,6 +111,9 @@ func (e *Engine) leaveGroup(cl *client, r ipcmsg.CPGLeaveRequest) cserr.Error {
 		return cserr.NotExist
 	case joinStarted:
 		return cserr.Busy
+	}
+	if cl.evictsService(r) {
+		return cserr.Access
 	}
 	err := e.mcastProc(ipcmsg.ExecCPGProc{Leave: true, Group: r.Group, PID: r.PID, Reason: ipcmsg.CPGReasonLeave})
 	if err != nil {

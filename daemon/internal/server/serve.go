@@ -29,6 +29,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/daemon/totem/driver"
 	"github.com/corosync-go/corosync/lcr/handover"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
 // server is the running daemon.
@@ -171,6 +172,9 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 			s.replace(path)
 		},
 		Pass: func(service int, hello []byte, fd int) bool { return s.services.Pass(service, hello, fd) },
+		AuthorizeMember: func(service string, uid, pid int, contested bool) cserr.Error {
+			return s.services.AuthorizeMember(service, uid, pid, contested)
+		},
 
 		Provider:    func(name string) (string, error) { return component.Provider(db, name) },
 		AskProvider: func(question []byte) { s.services.Ask(question) },

@@ -25,6 +25,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
 )
 
@@ -155,7 +156,7 @@ func (s *server) connect(ctx context.Context) (votes *quorum.Client, err error) 
 }
 
 func (s *server) join(ctx context.Context) error {
-	return hostio.WhileStarting(ctx, func() error { return s.group.Join(ctx, []byte("plugin "+s.set.Name)) })
+	return hostio.WhileStarting(ctx, func() error { return s.group.Join(ctx, []byte(ipcmsg.PluginGroupPrefix+s.set.Name)) })
 }
 
 func random() uint64 {
