@@ -48,8 +48,11 @@ func ParseFile(path string, env Env, m *icmap.Map) (Origin, error) {
 
 // directories reads the files of uidgid.d and service.d.
 func (l *loader) directories(dir string) error {
-	if err := l.directory(filepath.Join(dir, "uidgid.d"), func(root *section) { l.uidgidFile(root, 0) }); err != nil {
-		return err
+	// Daemons without read-only access refuse an unknown key of uidgid, but skip a subdirectory.
+	for _, d := range []struct{ path, prefix string }{{"uidgid.d", fullAccess}, {"uidgid.d/read-only", readOnlyAccess}} {
+		if err := l.directory(filepath.Join(dir, d.path), func(root *section) { l.uidgidFile(root, 0, d.prefix) }); err != nil {
+			return err
+		}
 	}
 	// 1.x has sections for services in files of their own too.
 	return l.directory(filepath.Join(dir, "service.d"), func(root *section) {
@@ -209,7 +212,7 @@ func (l *loader) walk(s *section, state string) {
 		key := s.join(it.key)
 		switch state {
 		case "uidgid":
-			l.uidgid(it)
+			l.uidgid(it, fullAccess)
 		case "totem.interface.member":
 			if it.key != "memberaddr" {
 				l.fail(it.line, "Only memberaddr is allowed in member section")
@@ -439,8 +442,14 @@ func number(s string, t icmap.Type) (v icmap.Value, low, high string, ok bool) {
 	return v, low, high, true
 }
 
+// Prefixes of the keys that authorize users and groups.
+const (
+	fullAccess     = "uidgid.config."
+	readOnlyAccess = "uidgid.config.read_only."
+)
+
 // uidgid loads one key of a uidgid section.
-func (l *loader) uidgid(it *item) {
+func (l *loader) uidgid(it *item, prefix string) {
 	var id uint32
 	var ok bool
 	n, err := strconv.ParseInt(strings.TrimLeft(it.value, " \t\v\f\r\n"), 10, 64)
@@ -466,7 +475,7 @@ func (l *loader) uidgid(it *item) {
 		l.fail(it.line, "uidgid: Only uid and gid are allowed items")
 		return
 	}
-	l.set(it.line, fmt.Sprintf("uidgid.config.%s.%d", it.key, id), icmap.Uint8(1))
+	l.set(it.line, fmt.Sprintf("%s%s.%d", prefix, it.key, id), icmap.Uint8(1))
 }
 
 // account resolves a user or a group. A lookup may start a process, so none is made whose result is known or unused.
@@ -483,7 +492,7 @@ func (l *loader) account(it *item, lookup func(string) (uint32, bool)) (uint32, 
 
 // uidgidFile loads a file of uidgid.d: only uidgid sections, and in them only
 // uid and gid.
-func (l *loader) uidgidFile(s *section, depth int) {
+func (l *loader) uidgidFile(s *section, depth int, prefix string) {
 	for i := range s.items {
 		it := &s.items[i]
 		switch {
@@ -494,11 +503,11 @@ func (l *loader) uidgidFile(s *section, depth int) {
 			}
 			l.fail(it.line, "%s", msg)
 		case it.sub != nil:
-			l.uidgidFile(it.sub, depth+1)
+			l.uidgidFile(it.sub, depth+1, prefix)
 		case depth == 0:
 			l.fail(it.line, "uidgid: Only uid and gid are allowed items")
 		default:
-			l.uidgid(it)
+			l.uidgid(it, prefix)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 )
 
@@ -88,11 +89,13 @@ func (s *Server) begin(e *endpoint, p pending) (done bool) {
 }
 
 func (s *Server) rank(u user) rank {
-	switch {
+	switch access := s.access(u.uid, u.gid); {
 	case u.uid == 0:
 		return root
-	case s.permitted(u.uid, u.gid):
+	case access == ipcmsg.FullAccess:
 		return admitted
+	case access == ipcmsg.ReadOnlyAccess:
+		return observer
 	}
 	return stranger
 }
@@ -140,6 +143,8 @@ func (s *Server) decide(h *handshake) {
 	// The client may be the successor of a connection that hung up in this turn, whose state would be in its way.
 	s.disconnectClosing()
 	creds, needs := h.p.Credentials(), ringUsage
+	access := s.access(creds.UID, creds.GID)
+	readOnly := access == ipcmsg.ReadOnlyAccess
 	if s.cfg.Sockets {
 		needs = socketUsage
 	}
@@ -149,21 +154,18 @@ func (s *Server) decide(h *handshake) {
 			return
 		}
 		// Only now it is known which service this client wants.
-		p.server, needs = s, coroipcUsage
+		p.server, p.readOnly, needs = s, readOnly, coroipcUsage
 		if h.e = s.endpoint1x(p.Service()); h.e == nil {
-			if s.cfg.Pass != nil && s.cfg.Router.Ready() && s.permitted(creds.UID, creds.GID) {
-				if hello, fd := p.Pass(); s.cfg.Pass(p.Service(), hello, fd) {
-					p.Given()
-					return
-				}
-			}
-			h.p.Refuse(unix.ENOSYS)
+			s.pass(p, access)
 			return
 		}
 	}
-	if errno := s.admit(h.e, creds, needs); errno != 0 {
+	if errno := s.admit(h.e, h.p, access, needs); errno != 0 {
 		h.p.Refuse(errno)
 		return
+	}
+	if readOnly {
+		defer s.quota.chargeSince(preciseNow())
 	}
 	l, err := h.p.Accept()
 	if errors.Is(err, unix.ENOSPC) {
@@ -173,11 +175,27 @@ func (s *Server) decide(h *handshake) {
 		s.log.Errorf("Could not create connection of %s for pid %d: %v", h.e.s.Short, creds.PID, err)
 		return
 	}
-	s.connect(h.e, l, creds, needs)
+	s.connect(h.e, l, creds, needs, readOnly)
+}
+
+// pass gives a client of 1.x to an out-of-process service. Those cannot restrict a client, so it needs full access.
+func (s *Server) pass(p *coroPending, access ipcmsg.Access) {
+	if access == ipcmsg.ReadOnlyAccess {
+		p.Refuse(unix.EACCES)
+		return
+	}
+	if s.cfg.Pass != nil && s.cfg.Router.Ready() && access == ipcmsg.FullAccess {
+		if hello, fd := p.Pass(); s.cfg.Pass(p.Service(), hello, fd) {
+			p.Given()
+			return
+		}
+	}
+	p.Refuse(unix.ENOSYS)
 }
 
 // admit decides about a client; zero lets it in.
-func (s *Server) admit(e *endpoint, creds qbipc.Credentials, needs usage) syscall.Errno {
+func (s *Server) admit(e *endpoint, p pending, access ipcmsg.Access, needs usage) syscall.Errno {
+	creds := p.Credentials()
 	if !s.cfg.Router.Ready() {
 		s.log.Debugf("Denied connection, corosync is not ready")
 		return unix.EAGAIN
@@ -196,33 +214,20 @@ func (s *Server) admit(e *endpoint, creds qbipc.Credentials, needs usage) syscal
 	if s.full && (creds.UID != 0 || !s.fits(needs, true)) {
 		return unix.EMFILE
 	}
-	if s.permitted(creds.UID, creds.GID) {
+	switch access {
+	case ipcmsg.FullAccess:
 		return 0
+	case ipcmsg.ReadOnlyAccess:
+		return s.quota.admit(p, s.limit)
 	}
 	s.log.Errorf("Denied connection attempt from %d:%d", creds.UID, creds.GID)
 	return unix.EACCES
 }
 
-// permitted says whether a user may connect: root, or who the keys uidgid.* name. Only the primary group counts.
-func (s *Server) permitted(uid, gid uint32) bool {
-	if uid == 0 || gid == 0 {
-		return true
-	}
-	for _, k := range [...]string{
-		fmt.Sprintf("uidgid.uid.%d", uid), fmt.Sprintf("uidgid.config.uid.%d", uid),
-		fmt.Sprintf("uidgid.gid.%d", gid), fmt.Sprintf("uidgid.config.gid.%d", gid),
-	} {
-		if v, err := s.cfg.DB.GetUint8(k); err == nil && v == 1 {
-			return true
-		}
-	}
-	return false
-}
-
 // connect makes a connection of an admitted client.
-func (s *Server) connect(e *endpoint, l link, creds qbipc.Credentials, needs usage) {
+func (s *Server) connect(e *endpoint, l link, creds qbipc.Credentials, needs usage, readOnly bool) {
 	s.nextID++
-	c := &conn{server: s, e: e, link: l, id: s.nextID, creds: creds, usage: needs, procname: procname(creds.PID)}
+	c := &conn{server: s, e: e, link: l, id: s.nextID, creds: creds, usage: needs, procname: procname(creds.PID), readOnly: readOnly}
 	c.coro, _ = l.(*coroLink)
 	c.handle = c.request
 	c.out.pool = &s.blocks
@@ -240,6 +245,9 @@ func (s *Server) connect(e *endpoint, l link, creds qbipc.Credentials, needs usa
 		return
 	}
 	s.conns = append(s.conns, c)
+	if readOnly {
+		s.quota.conns = append(s.quota.conns, c)
+	}
 	s.take(needs)
 	s.active++
 	if s.cfg.OnConn != nil {
@@ -260,6 +268,10 @@ func (s *Server) disconnect(c *conn) {
 		return
 	}
 	c.gone, c.isClosing = true, true
+	if c.readOnly {
+		s.quota.remove(c)
+		defer s.quota.chargeSince(preciseNow())
+	}
 	c.watch.Remove()
 	c.link.Disconnect()
 	c.e.s.Engine.LibExit(c)

@@ -79,7 +79,9 @@ func (s *Server) freeMemory() {
 	for _, c := range s.conns {
 		if c.isClosing {
 			c.out.clear()
-		} else if n := c.held(); n > 0 {
+		} else if n := c.held(); n > 0 && c.readOnly {
+			c.overrun("the queue limit for all clients is exceeded")
+		} else if n > 0 {
 			users[c.creds.UID] = append(users[c.creds.UID], c)
 			sums[c.creds.UID] += n
 		}

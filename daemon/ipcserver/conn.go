@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -48,6 +49,9 @@ type conn struct {
 
 	unanswered int  `handover:"-"` // requests since the last response or event
 	coalescing bool `handover:"-"` // in Server.coalescer
+
+	readOnly bool `handover:"-"` // such a connection is not handed over
+	delayed  bool `handover:"-"` // in Server.quota.delayed
 
 	procname string         `handover:"procname"`
 	sent     uint32         `handover:"sent"` // events since the queue was last empty
@@ -93,9 +97,7 @@ func (c *conn) ready(events uint32) {
 	if events&loop.Readable != 0 && !c.paused {
 		switch {
 		case c.coro != nil:
-			if c.coro.ReadSocket() != nil {
-				c.Close()
-			}
+			c.withinQuota(c.readSocket)
 		case c.word == service.FlowOpen:
 			c.serve()
 		case c.link.HungUp():
@@ -110,12 +112,23 @@ func (c *conn) ready(events uint32) {
 	}
 }
 
+func (c *conn) readSocket() {
+	if c.coro.ReadSocket() != nil {
+		c.Close()
+	}
+}
+
 // serve reads one batch of requests.
-func (c *conn) serve() {
+func (c *conn) serve() { c.withinQuota(c.readBatch) }
+
+func (c *conn) readBatch() {
 	c.later = false
 	limit := max(c.e.batch, 1)
+	if c.readOnly {
+		limit = 1 // the quota is checked between batches
+	}
 	n, err := c.link.ReadRequests(limit, c.handle)
-	if n > 0 {
+	if n > 0 && !c.readOnly { // pipelining slows the token
 		if n > 1 || c.lastAsked == c.server.asked {
 			c.server.pipelining = true
 		}
@@ -171,6 +184,8 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 		c.invalid++
 		c.refused("invalid message", req)
 		return qbipc.Stop
+	case service.Denied:
+		c.invalid++
 	case service.Overload:
 		c.overload++
 		return qbipc.Stop
@@ -180,7 +195,7 @@ func (c *conn) request(req []byte) qbipc.Verdict {
 
 // refused logs the first refusals of a connection, and then ever fewer.
 func (c *conn) refused(what string, req []byte) {
-	if n := c.invalid; n&(n-1) == 0 {
+	if n := c.invalid; n&(n-1) == 0 && !c.readOnly {
 		c.server.log.Infof("*** %s() %s! size:%d error:%d", c.e.s.Short, what, len(req), 7)
 	}
 }
@@ -212,6 +227,10 @@ func (c *conn) event(parts [][]byte, wake bool) {
 	if c.isClosing {
 		return
 	}
+	if c.readOnly && !c.server.quota.chargeEvent() {
+		c.overrun("read-only clients have exceeded their share of the event loop")
+		return
+	}
 	c.unanswered = 0
 	if c.out.count > 0 {
 		c.enqueue(parts)
@@ -232,6 +251,9 @@ func (c *conn) event(parts [][]byte, wake bool) {
 		c.enqueue(parts)
 	case errors.Is(err, unix.EMSGSIZE):
 		c.drops++
+		if c.readOnly {
+			c.Close() // it could flood the log
+		}
 		c.server.log.Errorf("event for pid %d on %s exceeds the message size of the connection", c.creds.PID, c.e.s.Short)
 	default:
 		c.Close()
@@ -240,7 +262,7 @@ func (c *conn) event(parts [][]byte, wake bool) {
 
 func (c *conn) enqueue(parts [][]byte) {
 	s := c.server
-	if c.out.push(parts); c.out.bytes > s.cfg.MaxQueueBytes {
+	if c.out.push(parts); c.out.bytes > s.cfg.MaxQueueBytes || c.readOnly && c.out.bytes > readonly.MaxQueueBytes {
 		c.overrun("the per-client queue limit is exceeded")
 		return
 	}
@@ -278,7 +300,7 @@ func (c *conn) relieve(n int) {
 // timer has to do.
 func (c *conn) watchReader() {
 	one := usage{descriptors: 1}
-	if !c.server.fits(one, c.creds.UID == 0) {
+	if c.readOnly || !c.server.fits(one, c.creds.UID == 0) {
 		return
 	}
 	fd, err := unix.FcntlInt(uintptr(c.link.Fd()), unix.F_DUPFD_CLOEXEC, 3)
@@ -375,7 +397,7 @@ func (c *conn) updateFlow() {
 // updateEvents polls for the events that can be handled now. A hang-up is always reported.
 func (c *conn) updateEvents() {
 	var m uint32
-	if !c.paused && !c.coalescing {
+	if !c.paused && !c.coalescing && !c.delayed {
 		m |= loop.Readable
 	}
 	if c.link.WantWrite() {

@@ -10,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 )
 
@@ -86,7 +87,8 @@ func (l coroListener) Accept() (pending, error) {
 
 type coroPending struct {
 	*coroipc.Pending
-	server *Server
+	server   *Server
+	readOnly bool
 }
 
 func (p *coroPending) Refuse(errno syscall.Errno) { p.Pending.Refuse(errno) }
@@ -97,7 +99,7 @@ func (p *coroPending) Accept() (link, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &coroLink{ServerConn: c, server: p.server}
+	l := &coroLink{ServerConn: c, server: p.server, readOnly: p.readOnly}
 	if number < coroipc.Service3x {
 		l.dialect = p.server.dialect(number, p.Credentials().UID == 0)
 	}
@@ -113,6 +115,8 @@ type coroLink struct {
 	shown   func(req []byte) // the method show, bound once
 	server  *Server
 	one     [1][]byte
+
+	readOnly bool
 }
 
 // ReadRequests passes requests on, in the words of 3.x.
@@ -124,7 +128,7 @@ func (l *coroLink) ReadRequests(limit int, handle func(req []byte) qbipc.Verdict
 func (l *coroLink) show(req []byte) {
 	if l.dialect != nil {
 		var answer []byte
-		if req, answer = l.dialect.request(req); answer != nil {
+		if req, answer = l.translate(req); answer != nil {
 			l.one[0] = answer
 			// If the answer cannot be given, the client has spoilt its memory. The next look at that memory finds it out.
 			_ = l.ServerConn.Respond(l.one[:]...)
@@ -132,6 +136,14 @@ func (l *coroLink) show(req []byte) {
 		}
 	}
 	l.handle(req)
+}
+
+// translate is the dialect's request, if the client may send that.
+func (l *coroLink) translate(req []byte) (engine, answer []byte) {
+	if l.readOnly && !slices.Contains(readOnly1x[l.Service()], idOf(req)) {
+		return nil, short(0, cserr.Access)
+	}
+	return l.dialect.request(req)
 }
 
 // Respond translates an answer and sends it.

@@ -40,6 +40,7 @@ type rank uint8
 
 const (
 	stranger rank = iota
+	observer      // read-only
 	admitted
 	root
 )
@@ -52,13 +53,13 @@ func peer(fd int) user {
 	return user{^uint32(0), ^uint32(0)}
 }
 
-// isFlood says of one more client whether it belongs to a stranger who fills half of the place.
+// isFlood says of one more client whether it belongs to a user without full access who fills half of the place.
 func (c *crowd) isFlood(fd int) bool {
 	if len(c.list) < maxPending {
 		return false
 	}
 	g := c.users[peer(fd)]
-	return g != nil && g.rank == stranger && g.open >= maxPending/2
+	return g != nil && g.rank < admitted && g.open >= maxPending/2
 }
 
 // enter adds a handshake. ok: there is room for it, once the client out, if any, has been sent away.

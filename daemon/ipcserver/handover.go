@@ -45,12 +45,13 @@ func (s *Server) HandDoors(st *handover.State) {
 
 // Hand passes the connections on, or restores them once the endpoints are open. The engines get them from [Server.Clients].
 func (s *Server) Hand(st *handover.State) {
-	if st.Saving() && len(s.crowd.list) > 0 {
-		if newest := s.crowd.list[len(s.crowd.list)-1]; s.cfg.Loop.Now().Sub(newest.since) < greetingTime {
+	for _, h := range s.crowd.list {
+		if st.Saving() && h.from.rank >= admitted && s.cfg.Loop.Now().Sub(h.since) < greetingTime {
 			st.Later("a client handshake is in progress")
 			return
 		}
 	}
+	s.disconnectReadOnly()
 	if c := s.excessiveBacklog(); st.Saving() && c != nil {
 		st.Later(fmt.Sprintf("client %s (pid %d) has %d MiB of unread events", c.procname, c.creds.PID, c.out.plain>>20))
 		return
@@ -87,6 +88,7 @@ func (s *Server) Hand(st *handover.State) {
 		s.pause(c)
 	}
 	s.retry = true
+	s.cfg.Loop.Next(s.reviewAccess)
 	s.cfg.Loop.Next(s.LookAgain)
 }
 

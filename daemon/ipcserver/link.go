@@ -28,6 +28,7 @@ type pending interface {
 	Fd() int
 	Read() (ready bool, err error)
 	Credentials() qbipc.Credentials
+	MaxMessage() uint32
 	Accept() (link, error)
 	Refuse(errno syscall.Errno)
 	Close()

@@ -88,6 +88,9 @@ type Server struct {
 
 	coalescer coalescer
 
+	quota     quota
+	reviewDue bool // see accessChanged
+
 	pipelining bool   // see Pipelining
 	asked      uint64 // calls of Pipelining
 
@@ -124,6 +127,8 @@ func New(cfg Config) *Server {
 	s.queueTimer = cfg.Loop.NewAlarm(func() { s.flushQueues(true) })
 	s.crowdTimer = cfg.Loop.NewAlarm(s.expire)
 	s.coalescer.alarm = cfg.Loop.NewAlarm(s.coalescer.release)
+	s.quota.alarm = cfg.Loop.NewAlarm(s.quota.resume)
+	_, _ = cfg.DB.TrackNow("uidgid.", icmap.EventAny|icmap.EventPrefix, s.accessChanged) // the arguments are valid
 	cfg.Loop.OnTurnEnd(s.turnEnd)
 	return s
 }
@@ -199,6 +204,7 @@ func (s *Server) Close() {
 	s.queueTimer.Stop()
 	s.crowdTimer.Stop()
 	s.coalescer.alarm.Stop()
+	s.quota.alarm.Stop()
 }
 
 // Disconnect closes the connections of a process at the end of the event-loop iteration.

@@ -19,6 +19,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 	"github.com/corosync-go/corosync/tests/await"
 )
@@ -251,7 +252,7 @@ func TestGates(t *testing.T) {
 			uid, gid uint32
 			want     bool
 		}{{0, 5, true}, {5, 0, true}, {1001, 5, true}, {5, 2002, true}, {5, 2003, false}, {1001 + 1, 5, false}} {
-			if got := w.server.permitted(p.uid, p.gid); got != p.want {
+			if got := (w.server.access(p.uid, p.gid) == ipcmsg.FullAccess); got != p.want {
 				t.Errorf("%d:%d permitted %v", p.uid, p.gid, got)
 			}
 		}

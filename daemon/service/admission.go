@@ -16,12 +16,15 @@ const (
 	// Later: nothing has been done. The request has no answer that could refuse it, so it stays where it is. OnFlow says when
 	// to try again.
 	Later
+	// Denied: refused like Invalid, but with ACCESS, because the client is read-only.
+	Denied
 )
 
 // Numbers of cs_error_t in the answers that the router makes itself.
 const (
 	csTryAgain     = 6
 	csInvalidParam = 7
+	csAccess       = 11
 )
 
 // execOverhead is by how many bytes an exec message may exceed its request. cpg needs most: 144 bytes for a group name and a
@@ -43,6 +46,9 @@ func (r *Router) Request(s *Loaded, c Conn, req []byte) Verdict {
 	}
 	req = req[:size:size]
 	f := &s.Lib[fn]
+	if !f.ReadOnly && IsReadOnly(c) {
+		return r.refuse(c, Denied, silent)
+	}
 	if !r.quorum.Quorate && !s.AllowInquorate {
 		return r.refuse(c, Overload, silent)
 	}
@@ -66,12 +72,12 @@ func (r *Router) Request(s *Loaded, c Conn, req []byte) Verdict {
 }
 
 // bareReply is the answer to a request that no handler saw: id 0, size 24, error.
-var bareReply = func() (t [256][]byte) {
-	for _, e := range []byte{csTryAgain, csInvalidParam} {
+var bareReply = func() (t [Denied + 1][]byte) {
+	for v, e := range map[Verdict]uint32{Overload: csTryAgain, Invalid: csInvalidParam, Denied: csAccess} {
 		b := make([]byte, 24)
 		binary.NativeEndian.PutUint32(b[8:], 24)
-		binary.NativeEndian.PutUint32(b[16:], uint32(e))
-		t[e] = b
+		binary.NativeEndian.PutUint32(b[16:], e)
+		t[v] = b
 	}
 	return t
 }()
@@ -80,10 +86,6 @@ func (r *Router) refuse(c Conn, v Verdict, silent bool) Verdict {
 	if silent {
 		return v
 	}
-	e := csTryAgain
-	if v == Invalid {
-		e = csInvalidParam
-	}
-	c.Reply(bareReply[e])
+	c.Reply(bareReply[v])
 	return v
 }

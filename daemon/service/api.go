@@ -70,6 +70,8 @@ type LibFunc struct {
 	// Call handles the request. req is the whole message with its header. The client may write to this memory at any time, so
 	// each field is read once. req must not be kept after the call.
 	Call func(c Conn, req []byte)
+	// ReadOnly opens the function to read-only clients. It must change nothing but the state of its own connection.
+	ReadOnly bool
 }
 
 // ExecFunc handles an ordered message. msg is the whole message with its header, and valid during the call. foreign says that
@@ -161,6 +163,12 @@ type Acknowledger interface {
 func Acknowledges(c Conn) bool {
 	a, ok := c.(Acknowledger)
 	return ok && a.Acknowledges()
+}
+
+// IsReadOnly reports whether a client may only observe. Such a Conn has a method ReadOnly that returns true.
+func IsReadOnly(c Conn) bool {
+	r, ok := c.(interface{ ReadOnly() bool })
+	return ok && r.ReadOnly()
 }
 
 // Postponer is implemented by a Conn whose client need not wake up for each event.

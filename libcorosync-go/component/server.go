@@ -19,6 +19,7 @@ import (
 
 	sd "github.com/coreos/go-systemd/v22/daemon"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
@@ -82,6 +83,8 @@ type Server struct {
 	Renewed, Revoked func()
 	// RootOnly refuses all clients but root.
 	RootOnly bool
+	// PublicSummary lets read-only users call [Service.Ask] with an empty question. The response must hold no secret.
+	PublicSummary bool
 
 	// Several members in one process are told apart by process, and share a listener. For tests.
 	process  uint32
@@ -89,6 +92,8 @@ type Server struct {
 
 	handshakes sync.WaitGroup  // accept, and the clients that it has not admitted yet
 	settings   member.Settings // the last ones that configure has applied
+	keys       *cmap.Client
+	guests     guests
 
 	mu       sync.Mutex // guards all below, and the service
 	self     replica.Member
@@ -159,6 +164,7 @@ func (s *Server) run(ctx context.Context) error {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}
 	defer config.keys.Close()
+	s.keys = config.keys
 	if err := s.checkFencing(ctx, config); err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}

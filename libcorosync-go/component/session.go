@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Bounds of one client and of all.
@@ -62,12 +63,8 @@ func (s *Server) serve(ctx context.Context, conn *net.UnixConn) {
 	admitted := sync.OnceFunc(s.handshakes.Done)
 	defer admitted()
 	in := bufio.NewReader(conn)
-	k, number, body, err := readFrame(in)
-	if err != nil || k != kindHello || string(body) != protocol {
-		return
-	}
-	if err := s.admit(ctx, conn); err != nil {
-		_, _ = conn.Write(frame(kindRefused, 0, refusal(err)))
+	number, ok := s.handshake(ctx, conn, in, admitted)
+	if !ok {
 		return
 	}
 	resumed := number != 0
@@ -89,8 +86,31 @@ func (s *Server) serve(ctx context.Context, conn *net.UnixConn) {
 		c.write(frame(kindHello, number, []byte(s.Version)))
 	}
 	admitted()
-	err = c.requests(in)
-	c.leave(err)
+	c.leave(c.requests(in))
+}
+
+// handshake reports whether a client gets a session, and which one it resumes. It serves a read-only client to the end,
+// after calling admitted.
+func (s *Server) handshake(ctx context.Context, conn *net.UnixConn, in *bufio.Reader, admitted func()) (number uint64, ok bool) {
+	peer, err := sock.Peer(conn)
+	if err != nil || !s.guests.enter(peer.Uid) {
+		return 0, false
+	}
+	defer s.guests.leave(peer.Uid)
+	if number, ok = readHello(in); !ok {
+		return 0, false
+	}
+	access, err := s.admit(ctx, peer.Uid, peer.Gid)
+	if err != nil {
+		_, _ = conn.Write(frame(kindRefused, 0, refusal(err)))
+		return 0, false
+	}
+	if access == ipcmsg.ReadOnlyAccess {
+		admitted()
+		defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+		s.guests.serve(conn, in, s.Version, s.observe)
+	}
+	return number, access == ipcmsg.FullAccess
 }
 
 // enter makes room for a client.

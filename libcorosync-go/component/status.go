@@ -2,12 +2,22 @@ package component
 
 import (
 	"bufio"
+	"errors"
 	"net"
+
+	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 )
 
 // ServeStatus answers corosync-cfgtool --components for a program that has clients of another kind. status
 // returns lines of a word and a value. It ends when the listener is closed.
 func ServeStatus(l net.Listener, version string, status func() string) {
+	var clients guests
+	handle := func(k kind, _ []byte) ([]byte, error) {
+		if k != kindStatus {
+			return nil, errors.New("this socket serves status requests only")
+		}
+		return []byte(status()), nil
+	}
 	for {
 		conn, err := l.Accept()
 		if err != nil {
@@ -15,21 +25,16 @@ func ServeStatus(l net.Listener, version string, status func() string) {
 		}
 		go func() {
 			defer conn.Close()
+			if unix, ok := conn.(*net.UnixConn); ok {
+				peer, err := sock.Peer(unix)
+				if err != nil || !clients.enter(peer.Uid) {
+					return
+				}
+				defer clients.leave(peer.Uid)
+			}
 			in := bufio.NewReader(conn)
-			for {
-				k, number, body, err := readFrame(in)
-				answer := []byte(status())
-				switch {
-				case err != nil, k == kindHello && string(body) != protocol:
-					return
-				case k == kindHello:
-					number, answer = 1, []byte(version)
-				case k != kindStatus:
-					k, answer = kindRefused, append([]byte{0}, "this socket serves status requests only"...)
-				}
-				if _, err := conn.Write(frame(k, number, answer)); err != nil {
-					return
-				}
+			if _, ok := readHello(in); ok {
+				clients.serve(conn, in, version, handle)
 			}
 		}()
 	}

@@ -47,6 +47,11 @@ func frame(k kind, number uint64, body []byte) []byte {
 
 // readFrame reads one frame. The body is new memory.
 func readFrame(r io.Reader) (k kind, number uint64, body []byte, err error) {
+	return readFrameUpTo(r, MaxMessage)
+}
+
+// readFrameUpTo is readFrame, but discards what a body has beyond limit.
+func readFrameUpTo(r io.Reader, limit int64) (k kind, number uint64, body []byte, err error) {
 	var head [headSize]byte
 	if _, err = io.ReadFull(r, head[:]); err != nil {
 		return 0, 0, nil, err
@@ -55,8 +60,10 @@ func readFrame(r io.Reader) (k kind, number uint64, body []byte, err error) {
 	if n < 0 || n > MaxMessage {
 		return 0, 0, nil, errFrame
 	}
-	body = make([]byte, n)
-	_, err = io.ReadFull(r, body)
+	body = make([]byte, min(n, limit))
+	if _, err = io.ReadFull(r, body); err == nil && n > limit {
+		_, err = io.CopyN(io.Discard, r, n-limit)
+	}
 	return kind(head[4]), binary.LittleEndian.Uint64(head[5:]), body, err
 }
 

@@ -3,6 +3,7 @@ package coroipc
 import (
 	"errors"
 	"os"
+	"slices"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -137,3 +138,6 @@ func (p *Pending) Accept() (*ServerConn, error) {
 func RemoveStale() int {
 	return shm.RemoveStaleFiles(clientDirs, append(prefixes[:], "corosync_zerocopy-")...)
 }
+
+// MaxMessage is the size of the largest buffer that the client offers, in bytes.
+func (p *Pending) MaxMessage() uint32 { return uint32(slices.Max(p.setup.sizes[:])) }

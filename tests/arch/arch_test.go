@@ -59,7 +59,7 @@ var layers = []struct {
 	{paths: []string{"daemon/internal/incarnation"}},
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
-	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit"}},
+	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit", "daemon/internal/readonly"}},
 	{paths: []string{"daemon/internal/statefile"}},
 	{paths: []string{"daemon/internal/incident", "daemon/internal/mute"}},
 	{paths: []string{"daemon/service"}, among: true},

@@ -14,16 +14,16 @@ import (
 // Lib returns the client functions in the order of their numbers.
 func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
-		ipcmsg.CfgReqRingStatusGet:   {FlowControl: true, Call: e.ringStatusGet},
+		ipcmsg.CfgReqRingStatusGet:   {ReadOnly: true, FlowControl: true, Call: e.ringStatusGet},
 		ipcmsg.CfgReqRingReenable:    {FlowControl: true, Call: e.ringReenable},
 		ipcmsg.CfgReqKillNode:        {FlowControl: true, Call: e.killNode},
 		ipcmsg.CfgReqTryShutdown:     {FlowControl: true, Call: e.tryShutdown},
 		ipcmsg.CfgReqReplyToShutdown: {FlowControl: true, Call: e.replyToShutdown},
-		ipcmsg.CfgReqGetNodeAddrs:    {Call: e.getNodeAddrs},
-		ipcmsg.CfgReqLocalGet:        {Call: e.localGet},
+		ipcmsg.CfgReqGetNodeAddrs:    {ReadOnly: true, Call: e.getNodeAddrs},
+		ipcmsg.CfgReqLocalGet:        {ReadOnly: true, Call: e.localGet},
 		ipcmsg.CfgReqReloadConfig:    {FlowControl: true, Call: e.reloadConfig},
 		ipcmsg.CfgReqReopenLogFiles:  {Call: e.reopenLogFiles},
-		ipcmsg.CfgReqNodeStatusGet:   {Call: e.nodeStatusGet},
+		ipcmsg.CfgReqNodeStatusGet:   {ReadOnly: true, Call: e.nodeStatusGet},
 		ipcmsg.CfgReqTrackStart:      {FlowControl: true, Call: e.trackStart},
 		ipcmsg.CfgReqTrackStop:       {FlowControl: true, Call: e.trackStop},
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -15,14 +16,14 @@ func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
 		ipcmsg.CmapReqSet:           {Call: e.set},
 		ipcmsg.CmapReqDelete:        {Call: e.remove},
-		ipcmsg.CmapReqGet:           {Call: e.get},
+		ipcmsg.CmapReqGet:           {ReadOnly: true, Call: e.get},
 		ipcmsg.CmapReqAdjustInt:     {Call: e.adjust},
-		ipcmsg.CmapReqIterInit:      {Call: e.iterInit},
-		ipcmsg.CmapReqIterNext:      {Call: e.iterNext},
-		ipcmsg.CmapReqIterFinalize:  {Call: e.iterFinalize},
-		ipcmsg.CmapReqTrackAdd:      {Call: e.trackAdd},
-		ipcmsg.CmapReqTrackDelete:   {Call: e.trackDelete},
-		ipcmsg.CmapReqSetCurrentMap: {Call: e.setCurrentMap},
+		ipcmsg.CmapReqIterInit:      {ReadOnly: true, Call: e.iterInit},
+		ipcmsg.CmapReqIterNext:      {ReadOnly: true, Call: e.iterNext},
+		ipcmsg.CmapReqIterFinalize:  {ReadOnly: true, Call: e.iterFinalize},
+		ipcmsg.CmapReqTrackAdd:      {ReadOnly: true, Call: e.trackAdd},
+		ipcmsg.CmapReqTrackDelete:   {ReadOnly: true, Call: e.trackDelete},
+		ipcmsg.CmapReqSetCurrentMap: {ReadOnly: true, Call: e.setCurrentMap},
 	}
 }
 
@@ -58,6 +59,19 @@ func of(c service.Conn) *client { return c.Data().(*client) }
 // forbidden says whether a client may not change a key of the configuration map.
 func (e *Engine) forbidden(c service.Conn, key string) bool {
 	return e.api.DB().IsReadOnly(key) || c.UID() != 0 && icmap.IsForRoot(key)
+}
+
+// hides reports whether the client may not read a key.
+func (cl *client) hides(key string) bool {
+	return service.IsReadOnly(cl.conn) && !readonly.Visible(key)
+}
+
+// limit returns how many handles of a kind the client may have.
+func (cl *client) limit(ifReadOnly int) int {
+	if service.IsReadOnly(cl.conn) {
+		return ifReadOnly
+	}
+	return maxHandles
 }
 
 func (e *Engine) set(c service.Conn, req []byte) {
@@ -168,6 +182,8 @@ func (e *Engine) get(c service.Conn, req []byte) {
 		res = ipcmsg.CmapGetResponse{Error: cserr.InvalidParam}
 	case !ok:
 		res = ipcmsg.CmapGetResponse{Error: cserr.NotExist}
+	case of(c).hides(string(r.Key)):
+		res = ipcmsg.CmapGetResponse{Error: cserr.Access}
 	case r.ValueLen != 0 && r.ValueLen < res.ValueLen, r.ValueLen > ipcmsg.MaxMessageSize-ipcmsg.CmapGetResponseFixed:
 		res = ipcmsg.CmapGetResponse{Error: cserr.InvalidParam}
 	case r.ValueLen != 0:
@@ -226,7 +242,7 @@ func (e *Engine) iterInit(c service.Conn, req []byte) {
 	case err != nil:
 		e.replyHandle(c, ipcmsg.CmapResIterInit, cserr.InvalidParam, 0)
 		return
-	case len(cl.iterators) >= maxHandles && !cl.reclaimIterator():
+	case len(cl.iterators) >= cl.limit(readonly.MaxIterators) && !cl.reclaimIterator():
 		e.replyHandle(c, ipcmsg.CmapResIterInit, cserr.NoMemory, 0)
 		return
 	}
@@ -239,9 +255,13 @@ func (e *Engine) iterInit(c service.Conn, req []byte) {
 	e.replyHandle(c, ipcmsg.CmapResIterInit, cserr.OK, h)
 }
 
-func (e *Engine) next(it *iterator) (string, icmap.Value, bool) {
+func (e *Engine) next(cl *client, it *iterator) (string, icmap.Value, bool) {
 	if it.icmap != nil {
-		return it.icmap.Next()
+		for {
+			if key, v, ok := it.icmap.Next(); !ok || !cl.hides(key) {
+				return key, v, ok
+			}
+		}
 	}
 	stats := e.api.Host().Stats()
 	if !it.listed {
@@ -263,7 +283,7 @@ func (e *Engine) iterNext(c service.Conn, req []byte) {
 	var res ipcmsg.CmapIterNextResponse
 	if err != nil || it == nil {
 		res.Error = cserr.BadHandle
-	} else if key, v, ok := e.next(it); ok {
+	} else if key, v, ok := e.next(of(c), it); ok {
 		res = ipcmsg.CmapIterNextResponse{
 			Error: cserr.OK, Key: []byte(key), ValueLen: uint64(len(v.Data)), Type: uint8(v.Type),
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -35,7 +36,7 @@ func (e *Engine) trackAdd(c service.Conn, req []byte) {
 	case err != nil || kind&^(icmap.EventAny|icmap.EventPrefix) != 0:
 		e.replyHandle(c, ipcmsg.CmapResTrackAdd, cserr.InvalidParam, 0)
 		return
-	case len(cl.trackers) >= maxHandles:
+	case len(cl.trackers) >= cl.limit(readonly.MaxTrackers):
 		e.replyHandle(c, ipcmsg.CmapResTrackAdd, cserr.NoMemory, 0)
 		return
 	}
@@ -84,6 +85,9 @@ func (t *tracker) changed(e *Engine) icmap.Func {
 }
 
 func (e *Engine) notify(t *tracker, ev icmap.Event, key string, new, old icmap.Value) {
+	if t.cl.hides(key) {
+		return
+	}
 	e.scratch = ipcmsg.CmapNotifyEvent{
 		Instance: t.instance, Key: []byte(key), Event: int32(ev),
 		New: ipcmsg.CmapValue{Type: uint8(new.Type), Data: new.Data},

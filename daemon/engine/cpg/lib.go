@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -303,7 +304,8 @@ func (e *Engine) libIterInit(c service.Conn, req []byte) {
 	} else if g := e.lookup(r.Group); g != nil {
 		it.entries = e.snapshot(r.Type, g)
 	}
-	if len(cl.iterations) >= maxIterations || cl.iterEntries+len(it.entries) > maxIterEntries {
+	if len(cl.iterations) >= maxIterations || cl.iterEntries+len(it.entries) > maxIterEntries ||
+		service.IsReadOnly(c) && len(cl.iterations) >= readonly.MaxIterators {
 		res.Error = cserr.NoMemory
 	} else {
 		e.nextHandle++

@@ -12,11 +12,11 @@ import (
 // Lib returns the client functions in the order of their numbers.
 func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
-		ipcmsg.QuorumReqGetQuorate:   {Call: e.getQuorate},
-		ipcmsg.QuorumReqTrackStart:   {Call: e.trackStart},
-		ipcmsg.QuorumReqTrackStop:    {Call: e.trackStop},
-		ipcmsg.QuorumReqGetType:      {Call: e.getType},
-		ipcmsg.QuorumReqModelGetType: {Call: e.modelGetType},
+		ipcmsg.QuorumReqGetQuorate:   {ReadOnly: true, Call: e.getQuorate},
+		ipcmsg.QuorumReqTrackStart:   {ReadOnly: true, Call: e.trackStart},
+		ipcmsg.QuorumReqTrackStop:    {ReadOnly: true, Call: e.trackStop},
+		ipcmsg.QuorumReqGetType:      {ReadOnly: true, Call: e.getType},
+		ipcmsg.QuorumReqModelGetType: {ReadOnly: true, Call: e.modelGetType},
 	}
 }
 

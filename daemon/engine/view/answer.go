@@ -11,6 +11,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
@@ -143,12 +144,17 @@ func (e *Engine) tell(patterns string) *told {
 		return &e.told
 	}
 	t := told{patterns: patterns, at: now}
-	size := 0
+	size, effort, readOnly := 0, 0, strings.HasSuffix(patterns, readOnlyMark)
 	take := func(w *wish, key string, value icmap.Value) {
+		if effort++; readOnly && effort > maxEffort {
+			t.cut = true
+			return
+		}
 		if w.name != "" && !strings.HasSuffix(key, w.name) {
 			return
 		}
-		if ok, _ := path.Match(w.pattern, key); !ok {
+		effort += len(w.pattern)
+		if ok, _ := path.Match(w.pattern, key); !ok || readOnly && !readonly.Visible(key) {
 			return
 		}
 		text := plain(value)
@@ -176,7 +182,7 @@ func (e *Engine) tell(patterns string) *told {
 			}
 			continue
 		}
-		if seen[w.prefix] {
+		if seen[w.prefix] || readOnly && t.cut {
 			continue
 		}
 		seen[w.prefix] = true

@@ -34,6 +34,8 @@ func (e *Engine) libAsk(c service.Conn, req []byte) {
 	switch {
 	case err != nil || !valid(patterns):
 		res = cserr.InvalidParam
+	case service.IsReadOnly(c):
+		res = e.askReadOnly(c, patterns, short)
 	case short:
 		e.withCensus(patterns, func() {
 			if e.conns[c.ID()] != nil {
@@ -167,6 +169,7 @@ func (e *Engine) execAnswer(from totem.NodeID, msg []byte, foreign bool) {
 		return
 	}
 	c, q := e.conns[m.Conn], e.open[m.Conn]
+	e.chargeResponse(c, len(msg))
 	if c == nil || m.Question != 0 && (q == nil || q.number != m.Question) {
 		return
 	}

@@ -37,7 +37,7 @@ func (e *Engine) withCensus(patterns string, respond func()) {
 	c := &e.census
 	h, ok := e.api.Host().(censusHost)
 	switch {
-	case !ok || !slices.Contains(strings.Fields(patterns), ipcmsg.CensusKey):
+	case !ok || !slices.Contains(strings.Fields(patterns), ipcmsg.CensusKey) || strings.HasSuffix(patterns, readOnlyMark):
 		respond()
 	case !c.scanning:
 		c.deferred = []func(){respond}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -54,6 +55,8 @@ type Engine struct {
 	told   told // the last answer of this node
 	census census
 
+	traffic readonly.Budget // of read-only clients
+
 	due [][]byte // messages for which the ring had no room
 
 	conns map[uint64]service.Conn
@@ -90,7 +93,7 @@ func (e *Engine) Exit() { e.census.deferred = nil }
 // Lib returns the functions for clients.
 func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
-		ipcmsg.ViewReqAsk: {Call: e.libAsk}, ipcmsg.ViewReqIncidents: {Call: e.libIncidents},
+		ipcmsg.ViewReqAsk: {ReadOnly: true, Call: e.libAsk}, ipcmsg.ViewReqIncidents: {ReadOnly: true, Call: e.libIncidents},
 		ipcmsg.ViewReqAbsences: {Call: e.libAbsences}, ipcmsg.ViewReqFenceResult: {Call: e.libFenceResult},
 	}
 }

@@ -13,18 +13,18 @@ import (
 // Lib returns the client functions in the order of their numbers.
 func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
-		ipcmsg.VotequorumReqGetInfo:           {Call: e.getInfo},
+		ipcmsg.VotequorumReqGetInfo:           {ReadOnly: true, Call: e.getInfo},
 		ipcmsg.VotequorumReqSetExpected:       {Call: e.status(e.setExpected)},
 		ipcmsg.VotequorumReqSetVotes:          {Call: e.status(e.setVotes)},
-		ipcmsg.VotequorumReqTrackStart:        {Call: e.status(e.trackStart)},
-		ipcmsg.VotequorumReqTrackStop:         {Call: e.status(e.trackStop)},
+		ipcmsg.VotequorumReqTrackStart:        {ReadOnly: true, Call: e.status(e.trackStart)},
+		ipcmsg.VotequorumReqTrackStop:         {ReadOnly: true, Call: e.status(e.trackStop)},
 		ipcmsg.VotequorumReqQdeviceRegister:   {Call: e.status(e.qdeviceRegister)},
 		ipcmsg.VotequorumReqQdeviceUnregister: {Call: e.status(e.qdeviceUnregister)},
 		ipcmsg.VotequorumReqQdeviceUpdate:     {Call: e.status(e.qdeviceUpdate)},
 		ipcmsg.VotequorumReqQdevicePoll:       {Call: e.status(e.qdevicePoll)},
 		ipcmsg.VotequorumReqQdeviceMasterWins: {Call: e.status(e.qdeviceMaster)},
 		ipcmsg.VotequorumReqSetExtraInfo:      {Call: e.status(e.setExtraInfo)},
-		ipcmsg.VotequorumReqGetExtraInfo:      {Call: e.getExtraInfo},
+		ipcmsg.VotequorumReqGetExtraInfo:      {ReadOnly: true, Call: e.getExtraInfo},
 	}
 }
 

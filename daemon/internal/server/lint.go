@@ -26,7 +26,7 @@ func (f *rememberedFile) ReadFile(path string) ([]byte, error) {
 	text, err := f.OS.ReadFile(path)
 	if path == f.path && err == nil {
 		f.text, f.read = text, true
-	} else if dir := filepath.Base(filepath.Dir(path)); dir == "uidgid.d" || dir == "service.d" {
+	} else if dir := filepath.Base(filepath.Dir(path)); dir == "uidgid.d" || dir == "read-only" || dir == "service.d" {
 		f.includedPath, f.includedText = path, text
 	}
 	return text, err

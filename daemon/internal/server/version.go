@@ -17,7 +17,7 @@ const version = "3.2.0"
 var Commit string
 
 // features are optional parts built in, each with a blank before it.
-const features = " monitoring watchdog systemd unencrypted udpu"
+const features = " monitoring watchdog systemd unencrypted udpu read_only"
 
 // ShowVersion writes the output of corosync -v.
 func ShowVersion(w io.Writer) {

@@ -125,7 +125,7 @@ var numbers = map[string]int{"openais_clm": 1, "openais_ckpt": 3, "openais_evt":
 // New returns a host for a service, which has to have a number.
 func New(name string, out Programs) *Host {
 	h := &Host{out: out, clients: make(map[uint64]*client)}
-	h.server = &component.Server{Name: name, Version: "1"}
+	h.server = &component.Server{Name: name, Version: "1", PublicSummary: true}
 	switch name {
 	case "openais_clm":
 		h.service = newMembers(h)

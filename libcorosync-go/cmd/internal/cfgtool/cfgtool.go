@@ -2,6 +2,7 @@ package cfgtool
 
 import (
 	"context"
+	"errors"
 	"math"
 	"strings"
 
@@ -238,6 +239,9 @@ func (r *run) shutdown(ctx context.Context) int {
 	err := r.Retry(ctx, shutdownTries, func() error { return c.TryShutdown(ctx, flags) })
 	if err != nil {
 		r.Errorf("Could not shutdown (error = %d)\n", tool.Code(err))
+		if errors.Is(err, cserr.Access) {
+			r.Errorf("Permission denied: this user has read-only access\n")
+		}
 	}
 	return tool.Success
 }

@@ -98,6 +98,7 @@ func (s *Source) Count(ctx context.Context) error {
 
 // ask asks all nodes, and says which one it has reached. After an error the next call connects again.
 func (s *Source) ask(ctx context.Context, patterns []string) (answers []view.View, here uint32, err error) {
+	reused := s.nodes != nil
 	if err = s.connect(ctx); err == nil {
 		answers, err = s.nodes.Ask(ctx, patterns...)
 	}
@@ -106,6 +107,9 @@ func (s *Source) ask(ctx context.Context, patterns []string) (answers []view.Vie
 	}
 	if err != nil {
 		s.Close()
+	}
+	if err != nil && reused && ctx.Err() == nil {
+		return s.ask(ctx, patterns) // a live upgrade disconnects read-only clients
 	}
 	return answers, here, err
 }
