@@ -226,18 +226,25 @@ fi
 getent passwd corosync-exporter >/dev/null ||
     useradd --system --user-group --no-create-home --home-dir / --shell /sbin/nologin corosync-exporter
 
-# The file counts from the next start or reload of the daemon. A running one is told.
 %post exporter
-/usr/sbin/corosync-cmapctl -s "uidgid.uid.$(id -u corosync-exporter)" u8 1 >/dev/null 2>&1 || :
+%include %{exporter_access}
+grant_access
 [ -x /usr/bin/systemctl ] && systemctl daemon-reload >/dev/null 2>&1 || :
 if [ "$1" -eq 1 ] && [ -x /usr/bin/systemctl ]; then
     systemctl --no-reload preset corosync-exporter.service >/dev/null 2>&1 || :
 fi
 
+%triggerpostun exporter -- corosync
+%include %{exporter_access}
+[ "$2" -eq 0 ] || follow_daemon
+
 %preun exporter
+%include %{exporter_access}
 if [ "$1" -eq 0 ]; then
     [ -x /usr/bin/systemctl ] && systemctl --no-reload disable --now corosync-exporter.service >/dev/null 2>&1 || :
-    /usr/sbin/corosync-cmapctl -d "uidgid.uid.$(id -u corosync-exporter)" >/dev/null 2>&1 || :
+    revoke_access
+elif rpm --quiet -qf /etc/corosync/uidgid.d/corosync-exporter 2>/dev/null; then
+    yield_to_earlier_release
 fi
 
 %postun exporter
@@ -302,7 +309,8 @@ fi
 
 %files exporter
 %license /usr/share/licenses/corosync/LICENSE
-%config(noreplace) /etc/corosync/uidgid.d/corosync-exporter
+%dir /etc/corosync/uidgid.d/read-only
+%config(noreplace) /etc/corosync/uidgid.d/read-only/corosync-exporter
 /usr/sbin/corosync-exporter
 /usr/lib/systemd/system/corosync-exporter.service
 /usr/share/corosync/monitoring

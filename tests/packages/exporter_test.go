@@ -10,6 +10,13 @@ import (
 	"time"
 )
 
+// Commands that check the access of the exporter's user.
+const (
+	asExporter         = "runuser -u corosync-exporter -- corosync-cmapctl "
+	exporterCanWrite   = asExporter + "-s test.key u8 1"
+	exporterIsReadOnly = asExporter + "-g totem.version && ! " + exporterCanWrite
+)
+
 // One command, and a running daemon has metrics: the C daemon, then ours. The exporter runs as a user of its own, whom its unit
 // forbids nearly everything.
 func TestExporter(t *testing.T) {
@@ -32,6 +39,7 @@ func TestExporter(t *testing.T) {
 	metrics("corosync_up 0")
 	s.run("apt-mark unhold corosync && apt-get install -y corosync && systemctl start corosync")
 	metrics("corosync_quorate 1")
+	s.run(exporterIsReadOnly)
 	if out := s.run("ps -o user:20= -C corosync-exporter; systemctl show -P NRestarts corosync-exporter"); out != "corosync-exporter\n0\n" {
 		t.Errorf("user and restarts: %s", out)
 	}
@@ -43,5 +51,5 @@ func TestExporter(t *testing.T) {
 	s.run("apt-get remove -y corosync-exporter && systemctl restart corosync && corosync-quorumtool")
 	s.run("apt-get install -y corosync-exporter")
 	metrics("corosync_up 1")
-	s.run("apt-get purge -y corosync-exporter && ! ls /etc/corosync/uidgid.d/corosync-exporter")
+	s.run("apt-get purge -y corosync-exporter && ! grep -r exporter /etc/corosync/uidgid.d")
 }
