@@ -1,5 +1,10 @@
 package ipcmsg
 
+import (
+	"strconv"
+	"time"
+)
+
 // FenceService is the name of the fencing service. Fencing is configured if FenceKey exists.
 const (
 	FenceService = "corosync_fence"
@@ -27,6 +32,14 @@ type NamedNode struct {
 	Name string `json:"name"`
 }
 
+// Label is how messages call the node.
+func (n NamedNode) Label() string {
+	if n.Name != "" {
+		return n.Name
+	}
+	return "node " + strconv.FormatUint(uint64(n.ID), 10)
+}
+
 // Absence is what the local daemon knows about a node outside its ring.
 type Absence struct {
 	NamedNode
@@ -34,6 +47,15 @@ type Absence struct {
 	Seen uint64 `json:"seen"`
 	// Clean is set if the node left that ring with an orderly shutdown.
 	Clean bool `json:"clean"`
+	// Crashed is set if its crash notifier has reported the end of its daemon.
+	Crashed bool `json:"crashed,omitempty"`
+	// Silent is the time since that ring last delivered, or else since the local daemon started. Present is for how long the
+	// node had been a member by then. Detection is how long either side may have taken to notice.
+	Silent    time.Duration `json:"silent_ns,omitempty"`
+	Present   time.Duration `json:"present_ns,omitempty"`
+	Detection time.Duration `json:"detection_ns,omitempty"`
+	// Unconfirmed is set if the ring ended so early that the node's clients may not have seen it.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 // IncidentFencing is the kind of an incident that records a [FenceResult].

@@ -2,7 +2,9 @@ package incident
 
 import (
 	"slices"
+	"time"
 
+	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -23,11 +25,47 @@ func (r *Recorder) Absences() ipcmsg.Absences {
 			continue
 		}
 		if rec := r.lastDeparture(id); rec != nil && rec.ID >= r.firstID {
-			a.Seen, a.Clean = rec.Basis.From, rec.departure(id).Cause == ipcmsg.CauseCleanStop
+			cause := rec.departure(id).Cause
+			a.Seen, a.Clean, a.Crashed = rec.Basis.From, cause == ipcmsg.CauseCleanStop, cause == ipcmsg.CauseDaemonCrash
+			a.Silent, a.Detection, a.Unconfirmed = r.age(rec), time.Duration(rec.Basis.Detection)*time.Millisecond, rec.unconfirmed
+			a.Present = max(r.sinceJoin(id)-a.Silent, 0)
+		} else if r.lastID-r.firstID < maxJoins { // no departure can have been dropped
+			a.Silent = r.sinceJoin(id)
 		}
 		all.Absent = append(all.Absent, a)
 	}
 	return all
+}
+
+// age returns the time since an incident began. Only one from before a live upgrade depends on the time of day.
+func (r *Recorder) age(rec *record) time.Duration {
+	if rec.began != 0 {
+		return r.env.Turns.Now().Sub(rec.began)
+	}
+	return max(r.env.Wall().Sub(rec.Time), 0)
+}
+
+// sinceJoin returns the time since a node last joined, or else since the oldest incident of this run.
+func (r *Recorder) sinceJoin(node uint32) (age time.Duration) {
+	for _, rec := range slices.Backward(r.records) {
+		if rec.ID < r.firstID {
+			break
+		}
+		if age = r.age(rec); has(rec.Joined, node) {
+			return age - time.Duration(rec.Outage)*time.Millisecond
+		}
+	}
+	return age
+}
+
+// confirmingTokens is how many tokens after the local synchronization prove that all members have completed theirs.
+const confirmingTokens = 3
+
+// confirmRing counts those tokens.
+func (r *Recorder) confirmRing(p srp.Progress) {
+	if r.unconfirmed > 0 && !p.Forming && p.TokenAt != r.tokenAt && len(r.env.Synchronizing()) == 0 {
+		r.unconfirmed--
+	}
 }
 
 // Fenced records a result of the fencing service, and reports whether it is valid. Retries that fail again add nothing.

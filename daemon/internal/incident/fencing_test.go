@@ -3,8 +3,11 @@ package incident
 import (
 	"bytes"
 	"testing"
+	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
@@ -30,6 +33,36 @@ func TestAbsences(t *testing.T) {
 	r.Close(wire.Departure{Reason: wire.DepartureStopped})
 	r = start(Load(dir, ""))
 	want(0, false)
+}
+
+type settableLoop struct {
+	stillLoop
+	now clock.Instant
+}
+
+func (l *settableLoop) Now() clock.Instant { return l.now }
+
+func TestAbsenceTimes(t *testing.T) {
+	const rotation, pause = 100 * time.Millisecond, time.Minute
+	for tokens, unconfirmed := range map[int]bool{1: true, 10: false} {
+		r, loop, p := start(Load(t.TempDir(), "")), &settableLoop{now: 1}, srp.Progress{Since: 1}
+		r.env.Turns, r.env.Progress = loop, func() srp.Progress { return p }
+		r.env.Synchronizing = func() []totem.NodeID { return nil }
+		tokenAfter := func(d time.Duration) {
+			loop.now = loop.now.Add(d)
+			p.TokenAt = loop.now
+			r.observe(p)
+		}
+		r.form([]totem.NodeID{1, 2}, []totem.NodeID{2}, nil)
+		for range tokens {
+			tokenAfter(rotation)
+		}
+		tokenAfter(pause) // it has waited in the socket
+		r.form([]totem.NodeID{1}, nil, []totem.NodeID{2})
+		if a := r.Absences().Absent[0]; a.Silent != pause || a.Present != time.Duration(tokens)*rotation || a.Unconfirmed != unconfirmed || a.Crashed {
+			t.Errorf("after %d tokens: %+v", tokens, a)
+		}
+	}
 }
 
 func TestFenceResults(t *testing.T) {

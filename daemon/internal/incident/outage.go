@@ -30,6 +30,7 @@ type outage struct {
 // observe runs at the end of every iteration of the loop, which is at least five times per token timeout.
 func (r *Recorder) observe(p srp.Progress) {
 	now := r.env.Turns.Now()
+	r.confirmRing(p)
 	turnAt, tokenAt, tokenSeq, late := r.turnAt, r.tokenAt, r.tokenSeq, r.late
 	r.turnAt, r.tokenAt, r.tokenSeq, r.late = now, p.TokenAt, p.TokenSeq, r.timeouts.late()
 	if r.members == nil || turnAt == 0 || r.outage == nil && !p.Forming && now.Sub(tokenAt) <= late {
@@ -132,6 +133,7 @@ func (r *Recorder) Confchg(c *totem.Configuration) {
 	}
 	rec := r.newRecord(ipcmsg.IncidentMembership, o.began, now.Sub(o.began))
 	rec.Joined, rec.Basis.From, rec.Basis.To, rec.Basis.Before = numbers(c.Joined), ended.Seq, c.Ring.Seq, before
+	rec.unconfirmed, r.unconfirmed = r.unconfirmed > 0, confirmingTokens
 	// Nodes that start together often need two attempts to merge.
 	attempt := p.Reason >= srp.ReasonForeignOperational && p.Reason <= srp.ReasonJoinRecovery && now.Sub(o.began) <= r.timeouts.late()
 	if len(left) == 0 && (len(rec.Joined) > 0 && (!o.overdue || len(before) == 1) || attempt) {

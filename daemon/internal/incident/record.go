@@ -29,6 +29,8 @@ type record struct {
 	tokenSeq uint32
 	logged   string // the cause in the log
 	encoded  []byte
+
+	unconfirmed bool // see ipcmsg.Absence
 }
 
 type basis struct {

@@ -60,6 +60,8 @@ type Recorder struct {
 	members []uint32
 	left    []uint32 // of the transitional configuration
 
+	unconfirmed int // see confirmRing
+
 	// The previous iteration of the loop.
 	turnAt, tokenAt clock.Instant
 	tokenSeq        seq.Num
