@@ -120,6 +120,9 @@ func (s *Server) health() string {
 	if s.core.Quorate() && len(s.machine.Missing()) > 0 {
 		text += "waiting " + join(s.machine.Missing(), " ") + "\n"
 	}
+	if outlook := s.core.Outlook(); outlook != "" {
+		text += "outlook " + string(outlook) + "\n"
+	}
 	if s.diverged != "" {
 		text += "diverged " + s.diverged + "\n"
 	}

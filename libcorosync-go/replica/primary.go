@@ -173,7 +173,7 @@ func (e *election) succeeds(s Session) bool {
 		return 2*len(votes) > len(s.Voters)
 	}
 	heirs := e.nodes(func(r *report) bool {
-		return r.first != 0 && r.first <= s.Number && r.record.has(s) && (r.ring == s.Ring || r.previous == s.Ring)
+		return r.first != 0 && r.first <= s.Number && r.record.has(s) && (r.ring == s.Ring || r.previous == s.Ring || r.is(flagSurvivor))
 	})
 	return len(without(votes, heirs)) == 0 && e.follows(s.Ring, heirs)
 }

@@ -51,6 +51,9 @@ const (
 	flagForeign        // set by an election: the copy belongs to another history
 	flagIncomplete     // its last session ended before it had received an ephemeral state
 	flagUnreadLog      // see Options.UnreadLog
+	// flagSurvivor: the member is alone, and the only other node has been fenced. That node cannot have continued in a ring
+	// of its own, because it would have fenced this process first, nor in a common one; see standing.consulted.
+	flagSurvivor
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

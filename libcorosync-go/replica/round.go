@@ -41,7 +41,8 @@ func (m *Machine) report() *report {
 	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastPlaced.token>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted) |
-		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog)
+		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog) |
+		flagIf(m.consulted && m.gated == m.ring && len(m.ringNodes) == 1 && len(m.configured) == 2, flagSurvivor)
 	if m.recovered && r.identity() == 0 { // only the lineage relates a copy without an identity to the others
 		r.recent = m.lineage
 	}
@@ -76,6 +77,8 @@ func (m *Machine) elect(place uint64) {
 	}
 	if m.plan.waits() {
 		m.phase = Waiting
+	} else if voters := m.plan.session.Voters; !m.third || m.reports[m.self] == nil || len(voters) > 2 || !slices.Contains(voters, m.self.Node) {
+		m.consulted = false
 	}
 	if m.plan.lenient {
 		// Half of the voters can establish it. The other half must know its number by then, lest they use that again.
@@ -112,6 +115,17 @@ func (m *Machine) makePlan(third bool) *plan {
 		p.election = e
 	}
 	return &p
+}
+
+// Forecast reports whether a member of protocol 3 that is alone in its ring would wait after Thaw, and whether it has no
+// state. In any other ring the result depends on the reports of others, and both are false.
+func (m *Machine) Forecast() (waits, empty bool) {
+	if len(m.ringNodes) != 1 || m.options.Store == nil || m.options.Ephemeral {
+		return false, false
+	}
+	r := m.report()
+	p := newElection([]*report{r}, m.ringNodes).choose(m.nonce)
+	return p.waits(), !r.whole()
 }
 
 // holding reports whether this member has the history that the planned session begins with.

@@ -28,6 +28,8 @@ type standing struct {
 	previous              uint64 // see report
 	judged                bool   // it is known whether this ring has quorum
 	postponed             bool   // it has, but the host waits for fencing
+	gated                 uint64 // the last ring that has waited for fencing
+	consulted             bool   // since its last session, none can have been established in its ring without it
 	first, established    uint64 // see report
 	floor                 uint64
 	recovered, force      bool
@@ -91,7 +93,7 @@ func (m *Machine) Nodes(ring, configured []uint32) {
 
 // Deny says that this ring has no quorum. A machine of protocol 2 needs Thaw or Deny for each ring.
 func (m *Machine) Deny() {
-	m.frozen = true
+	m.frozen, m.consulted = true, false
 	if !m.judged {
 		m.judged, m.postponed, m.previous = true, false, 0
 		m.sendReport()
@@ -101,7 +103,7 @@ func (m *Machine) Deny() {
 // Postpone says that this ring has quorum, but that Thaw must wait until the absent nodes are fenced. No primary forms in the
 // ring meanwhile, nor in another one, whose members would have to fence this node first. So if the ring ends before Thaw, the
 // next one takes its place as the successor of the one before.
-func (m *Machine) Postpone() { m.frozen, m.postponed = true, !m.judged }
+func (m *Machine) Postpone() { m.frozen, m.postponed, m.gated = true, !m.judged, m.ring }
 
 // Protocol is 1 while a member speaks nothing else, and otherwise 2. In a method of the state it is the same on all members.
 func (m *Machine) Protocol() int {
@@ -161,7 +163,7 @@ func (m *Machine) establish(place uint64) {
 	}
 	p.outcome.Continuous = p.continuous[m.self]
 	m.active, m.established, m.quorate, m.winner = true, m.ring, true, p.winner
-	m.judged, m.postponed, m.vacant = true, false, nil
+	m.judged, m.postponed, m.vacant, m.consulted = true, false, nil, m.third
 	p.outcome.UnknownLeases = p.outcome.UnknownLeases && m.options.Leases != nil
 	m.unknownLeases = p.outcome.UnknownLeases
 	m.assignRoles()

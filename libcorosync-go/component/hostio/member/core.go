@@ -180,6 +180,9 @@ func (c *Core) settle() {
 	if c.waiting != (c.machine.Phase() == replica.Waiting) {
 		c.notify()
 	}
+	if c.gate.awaited == 0 && c.ring != 0 && c.Quorate() && c.machine.Phase() != replica.Asking {
+		c.gate.waitedBefore = c.waiting
+	}
 	if c.config.Leases {
 		c.lease.settle()
 	}

@@ -11,6 +11,40 @@ type gate struct {
 	awaited uint64 // the ring for which fencing has been requested, or 0
 	// reason says why the gate is closed. It is empty until the fencing service has responded.
 	reason string
+	// waitedBefore is set if the service did not serve with the absent nodes either.
+	waitedBefore bool
+}
+
+// Outlook says what would become of a service if its node won a fence race.
+type Outlook string
+
+// The outlooks.
+const (
+	Continues Outlook = "continues"
+	// Empty: it would start without a state, which the other node may have.
+	Empty Outlook = "empty"
+	// Stranded: it would wait for the node that has lost.
+	Stranded Outlook = "stranded"
+	// Unavailable: its process or its disk does not respond, or it has been waiting for another reason.
+	Unavailable Outlook = "unavailable"
+)
+
+// Outlook returns "" unless the service waits for fencing.
+func (c *Core) Outlook() Outlook {
+	if c.gate.awaited == 0 {
+		return ""
+	}
+	switch waits, empty := c.machine.Forecast(); {
+	case c.config.Ephemeral || c.config.Leases:
+		return Continues
+	case waits && !c.gate.waitedBefore:
+		return Stranded
+	case waits || c.Stalled():
+		return Unavailable
+	case empty:
+		return Empty
+	}
+	return Continues
 }
 
 // Fencing takes a response of the fencing service: why the ring must still wait, or "" if all nodes outside it are down.
