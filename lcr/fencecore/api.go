@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
@@ -17,16 +18,29 @@ type Observation struct {
 	// Current is set if Entries are those of the primary.
 	Quorum, Current bool
 	Entries         []Entry
+	// Demanded is that of the [State].
+	Demanded map[uint32]fencing.Key
+	// Wall is the time of day.
+	Wall time.Time
+	// Services has the outlooks of this node's services, by name. It may be nil unless [Executor.NeedsServices].
+	Services map[string]member.Outlook
 }
 
-// Policy is the configuration. An attempt keeps the one with which it began.
+// Policy is the configuration. An attempt keeps its agents once it has run one.
 type Policy struct {
-	// Err is why the configuration cannot be read. It fails each attempt.
+	// Err is why the configuration cannot be read. It fails each new attempt.
 	Err                                error
 	Delay, StartupDelay, RetryInterval time.Duration
+	// Timeout is the longest one of any agent, for any node.
+	Timeout time.Duration
+	// Arbitrated is set if only one half of the cluster can have quorum, so that there is no race.
+	Arbitrated bool
+	// Delegated is set if another cluster manager fences. The agent then only waits for its result. Elsewhere is set if that
+	// result is not available on this node.
+	Delegated, Elsewhere bool
 	// Preferred is the node whose partition should win a race, or 0 for the lowest.
 	Preferred uint32
-	// Agents returns at least one way to fence a node, or an error. It is called after the startup delay.
+	// Agents returns a new list of at least one way to fence a node, or an error. It is called after the startup delay.
 	Agents func(target ipcmsg.NamedNode) ([]Agent, error)
 }
 
@@ -34,8 +48,6 @@ type Policy struct {
 type Agent struct {
 	Name    string
 	Retries int
-	// Delegated is set for another cluster manager, whose own delays decide a race.
-	Delegated bool
 	// Handle is opaque to this package.
 	Handle any
 }
@@ -51,8 +63,10 @@ type (
 		Run    uint64
 		Agent  Agent
 		Target ipcmsg.NamedNode
-		// Absent is for how long the target is known to have been absent.
-		Absent time.Duration
+		// Deadline, unless 0, is when the agent must have been killed, even if this process stalls.
+		Deadline time.Duration
+		// Absent is for how long the target is known to have been absent. Before that it was a member for Present.
+		Absent, Present time.Duration
 	}
 	// Cancel kills an agent. Its result is ignored.
 	Cancel struct{ Run uint64 }

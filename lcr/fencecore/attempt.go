@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
-	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // retryPause is the time between two runs of the same agent.
@@ -17,88 +16,110 @@ type attempt struct {
 	x      *Executor
 	job    *job
 	node   uint32 // this one
-	target ipcmsg.NamedNode
-	ring   ipcmsg.Absences
-	policy Policy
+	unseen bool   // no requester has had the target as a member
 
 	due       time.Duration // of the next step
-	agents    []Agent       // those that are left; nil during the startup delay
-	retries   int           // of the first agent
+	reason    string        // for the present wait, as logged
+	inTurn    bool          // only the services remain to be checked
+	agents    []Agent       // those that are left, with the retries that they have left
+	started   bool
 	run       uint64        // 0 unless an agent is running
+	deadline  time.Duration // of that run, or 0
 	failures  []string
 	concluded bool
 }
 
-// begin starts the attempt. unseen is set if no requester has had the target as a member.
-func (a *attempt) begin(now time.Duration, unseen bool) {
-	if a.policy.Err != nil {
-		a.fail(a.policy.Err.Error())
-	} else if unseen {
-		a.delay(now, a.job.since+a.policy.StartupDelay-now, "it may still be starting")
-	}
-}
-
 func (a *attempt) waiting() bool { return !a.concluded && a.run == 0 }
 
-// step starts the next agent once it is due and the ring has formed.
-func (a *attempt) step(now time.Duration, current bool) {
-	if a.waiting() && now >= a.due && a.agents == nil {
-		a.selectAgents(now)
+// step starts the next agent once nothing speaks against that.
+func (a *attempt) step(now time.Duration, o Observation) {
+	if !a.waiting() || now < a.due {
+		return
 	}
-	switch {
-	case !a.waiting() || now < a.due:
-	case !current:
-		a.due = now + fencing.PollInterval
-	default:
-		a.x.runs++
-		a.run = a.x.runs
-		a.x.emit(Notice(fmt.Sprintf("fencing %s with %s", fencing.Name(a.target), a.agents[0].Name)))
-		a.x.emit(Start{Run: a.run, Agent: a.agents[0], Target: a.target, Absent: now - a.job.since})
+	a.due, a.deadline, a.inTurn = now+busyInterval, 0, false
+	j := a.job
+	if !o.Current || !a.started && !a.selectAgents(now) || j.race != nil && !a.takeTurn(now, o) {
+		return
 	}
+	a.x.runs++
+	a.run, a.started, a.reason, a.due = a.x.runs, true, "", now
+	if !j.policy.Delegated {
+		a.x.emit(Notice(fmt.Sprintf("fencing %s with %s", j.target.Label(), a.agents[0].Name)))
+	} else if j.retryAt == 0 {
+		a.x.emit(Notice(fmt.Sprintf("waiting for %s to fence %s", a.agents[0].Name, j.target.Label())))
+	}
+	a.x.emit(Start{
+		Run: a.run, Agent: a.agents[0], Target: j.target.NamedNode, Deadline: a.deadline, Absent: now - j.lost, Present: j.target.Present,
+	})
 }
 
-func (a *attempt) selectAgents(now time.Duration) {
-	var err error
-	if a.agents, err = a.policy.Agents(a.target); err != nil {
-		a.fail(err.Error())
-	} else if !a.agents[0].Delegated && yields(a.policy.Preferred, a.ring) {
-		a.delay(now, a.policy.Delay, "the other partition is preferred")
-	}
-}
-
-// yields reports whether the absent nodes may have quorum too, and should win the race.
-func yields(preferred uint32, ring ipcmsg.Absences) bool {
-	if len(ring.Members) > len(ring.Absent) {
+func (a *attempt) selectAgents(now time.Duration) bool {
+	p := a.job.policy
+	err := p.Err
+	if end := a.job.since + p.StartupDelay; err == nil && a.unseen && !p.Delegated && now < end {
+		a.wait(now, end, "it may still be starting")
 		return false
 	}
-	if preferred != 0 {
-		return !isMember(ring, preferred)
+	if err == nil {
+		a.agents, err = p.Agents(a.job.target.NamedNode)
 	}
-	return len(ring.Members) == 0 || ring.Absent[0].ID < ring.Members[0].ID // both are sorted
+	if err != nil {
+		a.fail(err.Error())
+	}
+	return err == nil
 }
 
-func (a *attempt) delay(now, d time.Duration, why string) {
-	if d > 0 {
-		a.due = now + d
-		a.x.emit(Notice(fmt.Sprintf("waiting %v before fencing %s: %s", d.Round(100*time.Millisecond), fencing.Name(a.target), why)))
+// takeTurn reports whether this side of a race may run an agent now, and sets the deadline.
+func (a *attempt) takeTurn(now time.Duration, o Observation) bool {
+	t, key := a.job.race.next(now, o.Wall), a.job.key
+	why, disqualified := handicap(o.Services)
+	switch a.deadline = t.end; {
+	case now < t.begin && t.opening:
+		a.wait(now, t.begin, "the other partition is preferred")
+	case now < t.begin:
+		a.wait(now, t.begin, "it is the other partition's turn")
+	case o.Demanded[key.Node] == key:
+		return true
+	case o.Services == nil:
+		a.inTurn, a.due = true, now
+	case why != "" && t.opening: // it may pass in a moment
+		a.wait(now, t.end, why)
+	case disqualified:
+		a.fail(fmt.Sprintf("left to the other partition, because %s. To fence anyway, run: corosync-fence fence %d", why, key.Node))
+	default:
+		return true
+	}
+	return false
+}
+
+// wait logs each reason once. The steps continue, because the configuration and the clock may change.
+func (a *attempt) wait(now, until time.Duration, why string) {
+	if a.due = min(a.due, until); why != a.reason {
+		a.reason = why
+		a.x.emit(Notice(fmt.Sprintf("waiting %v before fencing %s: %s", (until - now).Round(100*time.Millisecond), a.job.target.Label(), why)))
 	}
 }
 
 // finished concludes the attempt, or selects the next agent.
 func (a *attempt) finished(now time.Duration, err error) {
-	agent := a.agents[0]
+	agent, target := a.agents[0], a.job.target.Label()
 	if a.run = 0; err == nil {
 		a.conclude(fencing.OpSucceed, fmt.Sprintf("by node %d with %s", a.node, agent.Name))
 		return
 	}
-	if !agent.Delegated {
-		a.x.emit(Warning(fmt.Sprintf("fencing %s: %v", fencing.Name(a.target), err)))
-	}
-	if a.retries < agent.Retries {
-		a.retries, a.due = a.retries+1, now+retryPause
+	if a.deadline != 0 && now >= a.deadline { // it may only be slow, but must not keep the others from their turn
+		a.x.emit(Warning(fmt.Sprintf("fencing %s: this partition's turn has ended: %v", target, err)))
+		a.agents = append(a.agents[1:], agent)
 		return
 	}
-	a.agents, a.retries, a.failures = a.agents[1:], 0, append(a.failures, err.Error())
+	if !a.job.policy.Delegated {
+		a.x.emit(Warning(fmt.Sprintf("fencing %s: %v", target, err)))
+	}
+	if agent.Retries > 0 {
+		a.agents[0].Retries, a.due = agent.Retries-1, now+retryPause
+		return
+	}
+	a.agents, a.failures = a.agents[1:], append(a.failures, err.Error())
 	if len(a.agents) == 0 {
 		a.fail(strings.Join(a.failures, "; "))
 	}
@@ -118,6 +139,6 @@ func (a *attempt) cancel() {
 		a.x.emit(Cancel{a.run})
 	}
 	if !a.concluded {
-		a.x.emit(Notice("stopped fencing " + fencing.Name(a.target)))
+		a.x.emit(Notice("stopped fencing " + a.job.target.Label()))
 	}
 }

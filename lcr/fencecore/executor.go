@@ -13,6 +13,8 @@ const (
 	// busyInterval is the time between two rounds while a record is open, and idleInterval otherwise.
 	busyInterval = 200 * time.Millisecond
 	idleInterval = 5 * time.Second
+	// claimDelay lets a process that knows more about a delegated fence claim it first.
+	claimDelay = 2 * time.Second
 )
 
 // Executor claims the open records, and makes an attempt for each claim that it has won. The zero value is ready for use.
@@ -20,11 +22,10 @@ const (
 // A round is Step, then Reconcile if the daemon responds. The host makes one after each change of the observation, after
 // Finished, and when Interval has passed. Times are readings of a monotonic clock.
 type Executor struct {
-	jobs          []*job
-	runs          uint64
-	retryInterval time.Duration
-	settled       bool // the last round could act on the current state
-	actions       []Action
+	jobs    []*job
+	runs    uint64
+	settled bool // the last round could act on the current state
+	actions []Action
 }
 
 // job is what this process knows about an open record.
@@ -32,6 +33,10 @@ type job struct {
 	key     fencing.Key
 	since   time.Duration // when it first saw the record
 	retryAt time.Duration
+	target  ipcmsg.Absence
+	lost    time.Duration // when the last ring with the target stopped
+	policy  Policy
+	race    *race    // nil without one
 	attempt *attempt // nil without one
 }
 
@@ -45,9 +50,9 @@ func (x *Executor) Step(now time.Duration, o Observation) []Action {
 		case j.attempt == nil:
 		case i < 0 || o.Entries[i].Executor != o.Self || !o.Quorum || slices.Contains(o.Nodes, j.key.Node):
 			j.attempt.cancel()
-			j.attempt, j.retryAt = nil, now+x.retryInterval
+			j.attempt, j.retryAt = nil, j.nextAttempt(now, o.Wall)
 		default:
-			j.attempt.step(now, o.Current)
+			j.attempt.step(now, o)
 		}
 		return i < 0
 	})
@@ -57,7 +62,7 @@ func (x *Executor) Step(now time.Duration, o Observation) []Action {
 // Reconcile compares the records with the ring. The daemon must be asked after o was taken, so that it knows all rings that
 // the records name.
 func (x *Executor) Reconcile(now time.Duration, o Observation, ring ipcmsg.Absences, policy Policy) []Action {
-	x.settled, x.retryInterval = o.Current || !o.Quorum, policy.RetryInterval
+	x.settled = o.Current || !o.Quorum
 	if !o.Current || !o.Quorum {
 		return nil
 	}
@@ -66,10 +71,16 @@ func (x *Executor) Reconcile(now time.Duration, o Observation, ring ipcmsg.Absen
 		if !open {
 			continue
 		}
-		switch j := x.job(now, e.Record.Key); {
+		j := x.job(now, e.Record.Key)
+		outdated := target.Seen < e.Record.Seen // another node has had it as a member since
+		if outdated {
+			target = ipcmsg.Absence{NamedNode: target.NamedNode}
+			j.lost = j.since
+		}
+		switch j.update(now, target, ring, policy); {
 		case e.Executor == o.Self && j.attempt == nil:
-			j.attempt = &attempt{x: x, job: j, node: o.Self.Node, target: target, ring: ring, policy: policy}
-			j.attempt.begin(now, e.Record.Seen == 0)
+			j.attempt = &attempt{x: x, job: j, node: o.Self.Node, unseen: e.Record.Seen == 0}
+		case policy.Delegated && (policy.Elsewhere || outdated) && now < j.since+claimDelay:
 		case e.Executor == replica.Client{} && (e.Record.State == fencing.Pending || now >= j.retryAt):
 			x.emit(Submit{Op: fencing.OpClaim, Key: j.key})
 		}
@@ -77,8 +88,32 @@ func (x *Executor) Reconcile(now time.Duration, o Observation, ring ipcmsg.Absen
 	return x.take()
 }
 
+func (j *job) update(now time.Duration, target ipcmsg.Absence, ring ipcmsg.Absences, policy Policy) {
+	j.target, j.lost = target, min(j.lost, now-target.Silent) // a late response only makes it look more recent
+	if j.attempt != nil && policy.Err != nil {
+		return
+	}
+	if j.attempt != nil && !j.attempt.concluded && policy.Delegated != j.policy.Delegated {
+		j.attempt.cancel()
+		j.attempt = nil
+	}
+	j.policy, j.race = policy, newRace(policy, ring, target, j.lost)
+}
+
+// nextAttempt returns when to claim a failed record again.
+func (j *job) nextAttempt(now time.Duration, wall time.Time) time.Duration {
+	switch at := now + j.policy.RetryInterval; {
+	case j.policy.Delegated && !j.policy.Elsewhere: // its result may come at any time
+		return now + retryPause
+	case j.race != nil:
+		return j.race.advance(now, wall, at)
+	default:
+		return at
+	}
+}
+
 // review corrects a record that the ring contradicts, and reports whether its node has to be fenced.
-func (x *Executor) review(e Entry, self replica.Client, ring ipcmsg.Absences) (target ipcmsg.NamedNode, open bool) {
+func (x *Executor) review(e Entry, self replica.Client, ring ipcmsg.Absences) (target ipcmsg.Absence, open bool) {
 	key := e.Record.Key
 	i := slices.IndexFunc(ring.Absent, func(a ipcmsg.Absence) bool { return a.ID == key.Node })
 	switch {
@@ -88,7 +123,7 @@ func (x *Executor) review(e Entry, self replica.Client, ring ipcmsg.Absences) (t
 	case ring.Absent[i].Clean && ring.Absent[i].Seen >= e.Record.Seen: // the requester has not seen it stop
 		x.emit(Submit{Op: fencing.OpRequest, Key: key, Seen: ring.Absent[i].Seen, Clean: true})
 	default:
-		return ring.Absent[i].NamedNode, true
+		return ring.Absent[i], true
 	}
 	return target, false
 }
@@ -101,6 +136,11 @@ func (x *Executor) Finished(now time.Duration, run uint64, err error) []Action {
 		}
 	}
 	return x.take()
+}
+
+// NeedsServices reports whether the next Step needs [Observation.Services].
+func (x *Executor) NeedsServices() bool {
+	return slices.ContainsFunc(x.jobs, func(j *job) bool { return j.attempt != nil && j.attempt.inTurn })
 }
 
 // Interval returns the time until the next round.
@@ -120,7 +160,7 @@ func (x *Executor) Interval(now time.Duration) time.Duration {
 func (x *Executor) job(now time.Duration, key fencing.Key) *job {
 	i := slices.IndexFunc(x.jobs, func(j *job) bool { return j.key == key })
 	if i < 0 {
-		i, x.jobs = len(x.jobs), append(x.jobs, &job{key: key, since: now})
+		i, x.jobs = len(x.jobs), append(x.jobs, &job{key: key, since: now, lost: now})
 	}
 	return x.jobs[i]
 }

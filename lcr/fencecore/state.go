@@ -3,6 +3,7 @@ package fencecore
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
@@ -28,6 +29,12 @@ type State struct {
 	// Changed is called after each input, and Concluded with each result for the incident history.
 	Changed   func()
 	Concluded func(ipcmsg.FenceResult)
+
+	// These are hints that the entries do not depend on. They are not in the snapshot, because earlier releases refuse
+	// unknown fields. Demanded has, by node, the record that a client has explicitly asked for. Announced has each node's
+	// [fencing.OpAnnounce].
+	Demanded  map[uint32]fencing.Key
+	Announced map[uint32]string
 }
 
 var causes = map[fencing.State]string{
@@ -41,6 +48,10 @@ func (s *State) Change(by replica.Client, change []byte) []byte {
 		return nil
 	}
 	defer s.Changed()
+	if c.Op == fencing.OpAnnounce {
+		s.Announced = with(s.Announced, by.Node, c.Detail)
+		return nil
+	}
 	if c.Op == fencing.OpRequest || c.Op == fencing.OpRetry || c.Op == fencing.OpConfirm {
 		s.request(by, c)
 		return nil
@@ -82,8 +93,17 @@ func (s *State) request(by replica.Client, c fencing.Change) {
 		s.conclude(e, fencing.Confirmed, fmt.Sprintf("confirmed on node %d", by.Node))
 	case c.Op == fencing.OpRetry:
 		r.State, r.Detail = fencing.Pending, ""
+		s.Demanded = with(s.Demanded, r.Key.Node, r.Key)
 	}
 	r.Seen = max(r.Seen, c.Seen)
+}
+
+// with returns a changed copy, so that an observation can keep the map.
+func with[V any](m map[uint32]V, node uint32, value V) map[uint32]V {
+	changed := make(map[uint32]V, len(m)+1)
+	maps.Copy(changed, m)
+	changed[node] = value
+	return changed
 }
 
 func (s *State) conclude(e *Entry, result fencing.State, detail string) {

@@ -95,6 +95,10 @@ func TestYields(t *testing.T) {
 		}
 		return r
 	}
+	yields := func(prefer uint32, ring ipcmsg.Absences) bool {
+		r := newRace(Policy{Preferred: prefer, Delay: 1}, ring, ring.Absent[0], 0)
+		return r != nil && r.second
+	}
 	for prefer, firstYields := range map[uint32]bool{0: false, 1: false, 2: true} {
 		if yields(prefer, ring([]uint32{1}, 2)) != firstYields || yields(prefer, ring([]uint32{2}, 1)) == firstYields {
 			t.Errorf("prefer %d: the wrong node yields", prefer)

@@ -8,6 +8,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/corosync-go/corosync/lcr/internal/fencer"
+	"github.com/corosync-go/corosync/lcr/internal/fencer/agent"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
@@ -34,6 +35,7 @@ See corosync-fence(8).
 
 // Main runs the command. It exits the process after an error.
 func Main() {
+	agent.Supervise()
 	usageError := func(_ *cli.Context, err error, _ bool) error { return fmt.Errorf("%w; see corosync-fence --help", err) }
 	app := &cli.App{
 		Name: "corosync-fence", CustomAppHelpTemplate: help, HideHelpCommand: true, OnUsageError: usageError,

@@ -85,7 +85,8 @@ func (c *Client) Status(ctx context.Context) ([]Node, error) {
 }
 
 // Fence has an absent node fenced, and returns nil once it is down. All requests for one failure of a node share one action,
-// and a node that has left cleanly needs none. After a failed attempt, it starts the next one at once.
+// and a node that has left cleanly needs none. After a failed attempt, it starts the next one, which in a race waits
+// for this partition's turn. Where Pacemaker runs, it only waits for Pacemaker.
 func (c *Client) Fence(ctx context.Context, node uint32) (Node, error) {
 	return c.await(ctx, fencing.OpRetry, node)
 }

@@ -36,8 +36,10 @@ func TestFencingWithStandardAgent(t *testing.T) {
 
 	outlet := filepath.Join(f.Dir(), "outlet")
 	must(t, os.WriteFile(outlet, []byte("on"), 0o600))
-	f.configure("action: off", "agent: fence_dummy\noptions {\nstatus_file: "+outlet+"\n}")
-	t.Log(n1.Exec(installed(n1, "corosync-fence"), "check"))
+	f.configure("action: off\ndelay: 0s", "agent: fence_dummy\noptions {\nstatus_file: "+outlet+"\n}")
+	if out, _ := f.tool(n1, "check"); strings.Count(out, ": ok") != 2 || !strings.Contains(out, "same address and plug") {
+		t.Errorf("check: %s", out)
+	}
 	t.Log(n1.Exec(installed(n1, "corosync-fence"), "fence", "n2"))
 	if power, err := os.ReadFile(outlet); err != nil || string(power) != "off" {
 		t.Errorf("the outlet is %q (%v)", power, err)

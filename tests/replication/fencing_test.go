@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/lab"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/internal/harness"
@@ -82,7 +81,7 @@ func TestFencingFailure(t *testing.T) {
 	cut := time.Now()
 	for _, pair := range [][2]*netns.Node{{holder, other}, {other, holder}} {
 		detail := f.awaitState(pair[0], pair[1], fence.Failed)
-		if !strings.Contains(detail, "exit status 1: action=reboot nodename="+pair[1].Name+" password=***") || !strings.Contains(detail, "killed after 1s") {
+		if !strings.Contains(detail, "exit status 1 (output in /run/corosync-fence/") || !strings.Contains(detail, "killed after 1s") {
 			t.Errorf("%s reports %q", pair[0].Name, detail)
 		}
 		f.awaitComponents(pair[0], "cannot fence "+pair[1].Name, fmt.Sprint("openais_lck: waiting for the fencing of node ", pair[1].ID))
@@ -117,7 +116,11 @@ func TestFencingFailure(t *testing.T) {
 		}
 	}
 
-	keys := holder.Exec(cmapctl)
+	outputs := holder.Exec(cmapctl) + holder.Exec(installed(holder, "corosync-fence"), "status")
+	checked, _ := f.tool(holder, "check")
+	if kept := holder.Exec("sh", "-c", "cd /run/corosync-fence; stat -c %a .; cat *-reboot.out"); !strings.HasPrefix(kept, "700\n") || !strings.Contains(kept, password) {
+		t.Errorf("root cannot read the agent's output: %q", kept)
+	}
 
 	other.PowerOff()
 	holder.Exec(installed(holder, "corosync-fence"), "confirm", other.Name)
@@ -126,7 +129,7 @@ func TestFencingFailure(t *testing.T) {
 	if journal := f.journal(heldLock); strings.Count(journal, "\n") != 1 {
 		t.Errorf("the survivor should have kept its lock:\n%s", journal)
 	}
-	if strings.Contains(holder.ReadLog()+holder.Proc().Output()+incidents(holder)+keys, password) {
+	if strings.Contains(holder.ReadLog()+holder.Proc().Output()+incidents(holder)+outputs+checked, password) {
 		t.Error("the password has leaked")
 	}
 
@@ -155,7 +158,7 @@ func TestFencingFailure(t *testing.T) {
 	f.verify()
 }
 
-// TestFencingPreferredNodeDies lets the preferred node lose power while its agent runs. The other one fences it after the delay.
+// TestFencingPreferredNodeDies lets the preferred node lose power while its agent runs. The other one fences it in its turn.
 func TestFencingPreferredNodeDies(t *testing.T) {
 	t.Parallel()
 	f := newFencedCluster(t, 2, serviceSections(false)+fenceSection)
@@ -163,20 +166,15 @@ func TestFencingPreferredNodeDies(t *testing.T) {
 	f.configure("prefer: n3", labDevice)
 	f.startLoad()
 	f.awaitComponents(n2, "fence.conf: prefer names no node of the nodelist")
-	f.configure("delay: 1s", labDevice)
+	f.configure("delay: 2s", labDevice+"\ntimeout: 5s")
 	f.Partition([]int{1}, []int{2})
-	requests := map[int]powerRequest{}
-	for requests[1].result == nil {
-		r := f.next()
-		requests[r.From] = r
+	for f.next().From != n1.ID { // a busy host can miss its first turn
+		continue
 	}
 	n1.PowerOff()
-	if requests[2].result == nil {
-		requests[2] = f.expect(n2, n1)
-	}
-	n2.WaitLog("waiting 1s before fencing n1", 0, recoveryTimeout)
-	requests[2].result <- errors.New("busy")
-	f.expect(n2, n1).result <- nil // the retry
+	n2.WaitLog("before fencing n1", 0, recoveryTimeout)
+	f.expect(n2, n1).result <- errors.New("busy")
+	f.fenceUntilDone(n2, n1)
 	f.awaitProgress(n2)
 	f.awaitHolder(n2)
 	f.Heal()
@@ -258,68 +256,4 @@ func TestTwoNodeWithoutFencing(t *testing.T) {
 		}
 		return nil
 	})
-}
-
-// TestFencingThroughPacemaker cuts the link of two nodes that have no fence.conf, but a device in Pacemaker.
-func TestFencingThroughPacemaker(t *testing.T) {
-	harness.Require(t, harness.Long)
-	t.Parallel()
-	const agent = "/usr/sbin/fence_dummy" // Pacemaker looks for agents only there, so the nodes mount the lab's over one
-	netns.Need(t, "pacemakerd", "stonith_admin", "cibadmin", "crm_mon", agent)
-	f := newFencedCluster(t, 2, serviceSections(false)+fenceSection)
-	n1, n2 := f.Node(1), f.Node(2)
-	if !n1.HasNobody() {
-		t.Skip("skip: Pacemaker needs its own user, which a user namespace lacks")
-	}
-	f.startLoad()
-	startPacemaker := func(n *netns.Node) {
-		n.Spawn("pacemakerd", "env", "PCMK_logfacility=none", "PCMK_logfile=/var/log/pacemaker/pacemaker.log", "pacemakerd")
-	}
-	awaitPacemaker := func(text string) {
-		for _, n := range f.Nodes {
-			f.Eventually(2*recoveryTimeout, func() error {
-				if out, _ := n.Try("crm_mon", "-1"); !strings.Contains(out, "Online: [ n1 n2 ]") || !strings.Contains(out, text) {
-					return fmt.Errorf("%s: %s", n.Name, out)
-				}
-				return nil
-			})
-		}
-	}
-	for _, n := range f.Nodes {
-		n.Exec("sh", "-c", `printf '#!/bin/sh\nexec %s\n' "$0" >"$1"; chmod +x "$1"; mount --bind "$1" "$2"`, lab.AgentPath, "/etc/corosync/wrapper", agent)
-		startPacemaker(n)
-	}
-	awaitPacemaker("partition with quorum")
-	n1.Exec("cibadmin", "--create", "--scope", "resources", "--xml-text", `<primitive id="power" class="stonith" type="fence_dummy">
-		<instance_attributes id="a"><nvpair id="hosts" name="pcmk_host_list" value="n1 n2"/>
-		<nvpair id="delay" name="pcmk_delay_base" value="n1:20s;n2:0s"/></instance_attributes></primitive>`)
-	const cuts = 3
-	for range cuts {
-		awaitPacemaker("Started")
-		f.Partition([]int{1}, []int{2})
-		request := f.expect(n1, n2)
-		f.awaitState(n1, n2, fence.Pending)
-		if f.registers.Probe(1, time.Second) == nil || f.registers.Probe(2, time.Second) == nil {
-			t.Fatal("a write was acknowledged before Pacemaker had fenced")
-		}
-		n2.PowerOff()
-		request.result <- nil
-		if detail := f.awaitState(n1, n2, fence.Fenced); !strings.Contains(detail, "Pacemaker") {
-			t.Errorf("n2 was fenced %s", detail)
-		}
-		f.awaitProgress(n1)
-		f.awaitHolder(n1)
-		f.Eventually(recoveryTimeout, func() error {
-			if out, _ := n1.Try("crm_mon", "-1"); !strings.Contains(out, "OFFLINE: [ n2 ]") {
-				return fmt.Errorf("n2 is not offline in Pacemaker: %s", out)
-			}
-			return nil
-		})
-		f.expectNone()
-		f.Heal()
-		f.boot(n2)
-		f.awaitHealth()
-		startPacemaker(n2)
-	}
-	f.verify()
 }

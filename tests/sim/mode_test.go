@@ -23,9 +23,10 @@ var (
 	safeMode         = seedMode{"SAFE", NewSafePlan}
 	lastingMode      = seedMode{"LASTING", NewLastingPlan}
 	serviceMode      = seedMode{"SERVICES", NewServicePlan}
+	raceMode         = seedMode{"RACES", NewRacePlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode, raceMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

@@ -25,6 +25,16 @@ var replicationMutants = []codeMutant{
 		{`g.reason = reason; reason == ""`, `g.reason = reason; reason == "" || MUTANT`}}},
 	{name: "a failed agent counts as fencing", file: "../lcr/fencecore/attempt.go", seeds: 5000, slow: true, plan: "fenced", edits: []edit{
 		{"a.run = 0; err == nil", "a.run = 0; err == nil || MUTANT"}}},
+	{name: "retries ignore the turns", file: "../lcr/fencecore/attempt.go", seeds: 5000, slow: true, plan: "races", edits: []edit{
+		{"case now < t.begin:", "case now < t.begin && !MUTANT:"}}},
+	{name: "an agent outlives its turn", file: "../lcr/fencecore/attempt.go", seeds: 5000, slow: true, plan: "races", edits: []edit{
+		{"	a.x.runs++\n", "	if a.x.runs++; MUTANT {\n		a.deadline = 0\n	}\n"}}},
+	{name: "later turns overlap the opening ones", file: "../lcr/fencecore/race.go", seeds: 5000, slow: true, plan: "races", edits: []edit{
+		{"	elapsed := (", "	if MUTANT {\n		from = now\n	}\n	elapsed := ("}}},
+	{name: "a node that cannot serve may win", file: "../lcr/fencecore/attempt.go", seeds: 5000, slow: true, plan: "races", edits: []edit{
+		{"case disqualified:", "case disqualified && !MUTANT:"}}},
+	{name: "a short ring strands both nodes", file: dirReplica + "primary.go", seeds: 5000, slow: true, plan: "races", edits: []edit{
+		{"r.is(flagSurvivor)", "r.is(flagSurvivor) && !MUTANT"}}},
 	{name: "changes are confirmed before the flush", file: dirReplica + "log.go", seeds: 1000, plan: "durable", edits: []edit{
 		{"m.options.Log == nil {\n		m.storedIndex = m.count", "m.options.Log == nil || MUTANT {\n		m.storedIndex = m.count"}}},
 	{name: "one disk commits a change", file: dirReplica + "commit.go", seeds: 5000, slow: true, plan: "durable", edits: []edit{

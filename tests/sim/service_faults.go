@@ -27,7 +27,11 @@ func serviceKinds() (list []kind) {
 		{"enable durability", (*draw).sometimesAll, (*serviceNode).enableDurability},
 		{"forget durability", nil, (*serviceNode).forgetDurability},
 		{"kill fencer", nil, (*serviceNode).killFencer},
-		{"switch fails", nil, (*serviceNode).failSwitch},
+		{"pause fencer", nil, (*serviceNode).pauseFencer},
+		{"demand fencing", nil, (*serviceNode).demandFencing},
+		{"switch fails", (*draw).sometimesAll, (*serviceNode).failSwitch},
+		{"switch hangs", nil, (*serviceNode).hangSwitch},
+		{"skew clock", nil, (*serviceNode).skewClock},
 		{"set clock back", (*draw).sometimesAll, (*serviceNode).setClockBack},
 		{"slow flush", (*draw).delay, (*serviceNode).slowFlush},
 		{"hung disk", (*draw).sometimesAll, (*serviceNode).hangDisk},
@@ -45,6 +49,7 @@ func serviceKinds() (list []kind) {
 		{"renumber node", nil, (*serviceNode).renumber},
 		{"force", nil, (*serviceNode).force},
 		{"expect progress", nil, (*serviceNode).expectProgress},
+		{"expect winner", nil, (*serviceNode).expectWinner},
 		{"expect lease", nil, (*serviceNode).expectLease},
 		{"expect catch up", nil, (*serviceNode).expectCatchUp},
 	} {
@@ -112,8 +117,11 @@ func (n *serviceNode) killService(*Fault) func() {
 	return func() { n.data.startAt = 0 }
 }
 
-func (n *serviceNode) pauseService(*Fault) func() {
-	p := n.data.current()
+func (n *serviceNode) pauseService(*Fault) func() { return n.data.pause() }
+func (n *serviceNode) pauseFencer(*Fault) func()  { return n.fencer.pause() }
+
+func (u *unit) pause() (resume func()) {
+	p := u.current()
 	if p == nil {
 		return nil
 	}
@@ -139,9 +147,9 @@ func (n *serviceNode) killFencer(*Fault) func() {
 	return nil
 }
 
-func (n *serviceNode) failSwitch(*Fault) func() {
-	n.s.switchFails = true
-	return func() { n.s.switchFails = false }
+func (n *serviceNode) skewClock(f *Fault) func() {
+	n.wallOffset += f.Time
+	return nil
 }
 
 func (n *serviceNode) setClockBack(*Fault) func() {

@@ -1,56 +1,20 @@
 package sim
 
 import (
-	"errors"
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/lcr/fencecore"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
+	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
-// fenceDelay is the length of each delay of the fencer. The power switch takes at most switchTime.
-const fenceDelay, switchTime = 2 * time.Second, 500 * time.Millisecond
-
-// daemonView stands for the daemon's incident history, which needs real files.
-type daemonView struct {
-	daemon     *proc
-	ring       uint64
-	ringNodes  []uint32
-	departures map[uint32]ipcmsg.Absence
-}
-
-// installed takes a regular configuration of the node's daemon.
-func (n *serviceNode) installed(ring uint64, members []totem.NodeID) {
-	if n.daemon != n.proc {
-		n.daemonView = daemonView{daemon: n.proc, departures: map[uint32]ipcmsg.Absence{}}
-	}
-	for _, id := range n.ringNodes {
-		other := n.s.nodes[id-1]
-		n.departures[id] = ipcmsg.Absence{Seen: n.ring, Clean: other.ring == n.ring && other.daemon.stopping}
-	}
-	n.ring, n.ringNodes = ring, nil
-	for _, id := range members {
-		n.ringNodes = append(n.ringNodes, uint32(id))
-	}
-}
-
-func (n *serviceNode) absences() ipcmsg.Absences {
-	all := ipcmsg.Absences{Ring: n.ring}
-	for _, id := range n.nodelist() {
-		a := n.departures[id]
-		if a.ID = id; slices.Contains(n.ringNodes, id) {
-			all.Members = append(all.Members, a.NamedNode)
-		} else {
-			all.Absent = append(all.Absent, a)
-		}
-	}
-	return all
-}
+// fenceDelay is the length of each delay of the fencer. The power switch takes at most switchTime by default.
+const fenceDelay, switchTime, agentTimeout = 2 * time.Second, 500 * time.Millisecond, 5 * time.Second
 
 // fencer connects the core of the fencing service to a power switch.
 type fencer struct {
@@ -58,18 +22,21 @@ type fencer struct {
 	state    fencecore.State
 	executor fencecore.Executor
 	alarm    clock.Alarm
-	agents   map[uint64]clock.Timer
+	agents   map[uint64]*agentRun
 }
 
-var fencePolicy = fencecore.Policy{
-	Delay: fenceDelay, StartupDelay: fenceDelay, RetryInterval: fenceDelay,
-	Agents: func(ipcmsg.NamedNode) ([]fencecore.Agent, error) {
-		return []fencecore.Agent{{Name: "the switch", Retries: 1}}, nil
-	},
+func (f *fencer) policy() fencecore.Policy {
+	plan := f.p.s.plan
+	return fencecore.Policy{
+		Delay: fenceDelay, StartupDelay: fenceDelay, RetryInterval: cmp.Or(plan.Retry, fenceDelay), Timeout: agentTimeout, Arbitrated: plan.Arbiter > 0,
+		Agents: func(ipcmsg.NamedNode) ([]fencecore.Agent, error) {
+			return []fencecore.Agent{{Name: "the switch", Retries: 1}}, nil
+		},
+	}
 }
 
 func newFencer(p *process) *fencer {
-	f := &fencer{p: p, agents: map[uint64]clock.Timer{}}
+	f := &fencer{p: p, agents: map[uint64]*agentRun{}}
 	f.alarm = p.loop.NewAlarm(f.round)
 	f.state.Changed = f.wake
 	f.state.Concluded = func(r ipcmsg.FenceResult) { p.s.reach(p.node.host, "fencer: "+r.Cause) }
@@ -86,10 +53,13 @@ func (f *fencer) round() {
 	c := p.core.LiveCluster()
 	o := fencecore.Observation{
 		Self: replica.Client{Node: c.Self, Number: p.client}, Nodes: c.Nodes, Quorum: c.Quorum, Current: p.machine.Serving(),
-		Entries: slices.Clone(f.state.Entries),
+		Entries: slices.Clone(f.state.Entries), Demanded: f.state.Demanded, Wall: p.Wall(),
+	}
+	if f.executor.NeedsServices() {
+		o.Services = p.node.outlooks()
 	}
 	if f.perform(f.executor.Step(now, o)); !p.node.proc.loop.Paused() {
-		f.perform(f.executor.Reconcile(now, o, p.node.absences(), fencePolicy))
+		f.perform(f.executor.Reconcile(now, o, p.node.absences(), f.policy()))
 	}
 	f.alarm.Set(p.node.instant(now + f.executor.Interval(now)))
 }
@@ -101,27 +71,40 @@ func (f *fencer) perform(actions []fencecore.Action) {
 		case fencecore.Submit:
 			f.p.propose(fencing.Encode(a))
 		case fencecore.Start:
-			f.agents[a.Run] = f.p.loop.After(between(f.p.s.rnd, switchTime/20, switchTime), func() {
-				f.perform(f.executor.Finished(f.p.Now(), a.Run, f.p.s.powerCycle(a.Target.ID)))
-				f.wake()
-			})
+			f.agents[a.Run] = f.startAgent(a)
 		case fencecore.Cancel:
-			f.agents[a.Run].Stop()
+			f.agents[a.Run].ended = true
 		}
 	}
 }
 
-// powerCycle is the switch. A host that is already off stays off.
-func (s *services) powerCycle(id uint32) error {
-	if s.switchFails {
-		return errors.New("the switch is unreachable")
+// outlooks stands for the status requests of the fencer.
+func (n *serviceNode) outlooks() map[string]servicecore.Outlook {
+	outlook := servicecore.Unavailable
+	if p := n.data.current(); p != nil && !p.paused && p.core.Ready() {
+		outlook = cmp.Or(p.core.Outlook(), outlook)
+	} else if n.data.unloaded {
+		return map[string]servicecore.Outlook{}
 	}
-	n := s.nodes[id-1]
-	if n.up() {
-		s.world.Do(between(s.rnd, time.Second, 5*time.Second), n.reboot)
+	return map[string]servicecore.Outlook{n.data.group: outlook}
+}
+
+// demandFencing is corosync-fence fence.
+func (n *serviceNode) demandFencing(*Fault) func() {
+	if p := n.fencer.current(); p != nil {
+		p.input(func() {
+			for _, a := range n.absences().Absent {
+				if p.machine.Serving() {
+					p.app.(*fencer).send(fencing.OpRetry, n.ring, a)
+				}
+			}
+		})
 	}
-	n.powerOff()
 	return nil
+}
+
+func (f *fencer) send(op fencing.Op, ring uint64, a ipcmsg.Absence) {
+	f.p.propose(fencing.Encode(fencing.Change{Op: op, Key: fencing.Key{Node: a.ID, Ring: ring}, Seen: a.Seen, Clean: a.Clean}))
 }
 
 // request is a client's poll. It requests the fencing of all absent nodes, and returns why the client must wait, or "".
@@ -129,10 +112,10 @@ func (f *fencer) request(ring ipcmsg.Absences) (reason string) {
 	for _, a := range ring.Absent {
 		i := slices.IndexFunc(f.state.Entries, func(e fencecore.Entry) bool { return e.Record.Key.Covers(a) })
 		if i < 0 && len(f.p.pending) < len(ring.Absent) {
-			f.p.propose(fencing.Encode(fencing.Change{Op: fencing.OpRequest, Key: fencing.Key{Node: a.ID, Ring: ring.Ring}, Seen: a.Seen, Clean: a.Clean}))
+			f.send(fencing.OpRequest, ring.Ring, a)
 		}
 		if i < 0 || !f.state.Entries[i].Record.State.Down() {
-			reason = "waiting for the fencing of " + fencing.Name(a.NamedNode)
+			reason = "waiting for the fencing of " + a.Label()
 		}
 	}
 	return reason

@@ -26,6 +26,9 @@ type serviceNode struct {
 	clockRate  float64
 	wallOffset time.Duration
 
+	switchPath  switchPath
+	switchedOff clock.Instant // when the switch last took effect, or 0
+
 	triggers []*trigger
 	daemonView
 	arbiter *arbiterClient
@@ -143,7 +146,7 @@ func (n *serviceNode) powerOff() {
 }
 
 func (n *serviceNode) heal() {
-	n.drive, n.data.startAt = drive{}, 0
+	n.drive, n.switchPath, n.data.startAt = drive{}, switchPath{}, 0
 	n.data.unloaded = slices.Contains(n.s.Plan.Unloaded, int(n.id))
 	for _, p := range slices.Concat(n.data.processes, n.fencer.processes) {
 		p.resume()

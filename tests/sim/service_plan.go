@@ -21,6 +21,10 @@ type ServicePlan struct {
 	State string
 	// Fencing runs the fencing service on all nodes.
 	Fencing bool
+	// Login is how long an agent takes to reach the power switch, and Switch how long a command then takes at most. Retry
+	// is the fencer's retry_interval. With StayOff a fenced node does not restart.
+	Login, Switch, Retry time.Duration
+	StayOff              bool
 	// Arbiter adds a quorum device, which takes so long to decide after a node has left.
 	Arbiter time.Duration
 	// Unformed lets the faults begin before the service has first served.

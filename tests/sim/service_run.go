@@ -35,9 +35,9 @@ type services struct {
 	foreign bool
 	donor   *services
 
-	switchFails bool
-	quiet       bool // the clients have stopped
-	reached     map[string]int
+	quiet    bool // the clients have stopped
+	raceOver bool // so the faults may end early
+	reached  map[string]int
 }
 
 func newServices(plan Plan, opt Options) *services {
@@ -67,7 +67,9 @@ func (s *services) run() (r *Result) {
 		return
 	}
 	s.Trouble()
-	s.Cluster.run(s.Plan.Trouble)
+	for left := s.Plan.Trouble; left > 0 && !s.raceOver; left -= time.Second {
+		s.Cluster.run(min(left, time.Second))
+	}
 	if s.heal(); len(s.violations) == 0 && s.awaitService() {
 		s.healing = s.since(s.healed)
 		s.checkEnd()
@@ -103,7 +105,6 @@ func (s *services) supervise() bool {
 
 func (s *services) heal() {
 	s.Heal()
-	s.switchFails = false
 	for _, n := range s.nodes {
 		n.heal()
 	}

@@ -78,7 +78,7 @@ func (d *draw) failedNode() {
 	p.Service.Fencing = d.oneIn(4)
 	pause := p.ringRecovery() + p.Service.Arbiter + maxPause
 	if p.Service.Fencing {
-		pause += fenceDelay + switchTime
+		pause += switchTime + time.Second
 	}
 	nodes := d.someNodes(p.Nodes)
 	d.wait(time.Second, 2*time.Second)

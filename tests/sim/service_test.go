@@ -14,6 +14,9 @@ import (
 // TestServices runs replicated services under faults of the network, the disks, the processes and the administration.
 func TestServices(t *testing.T) { runSeeds(t, 1, seedCount(1200), serviceMode) }
 
+// TestFenceRaces requires one winner, which serves.
+func TestFenceRaces(t *testing.T) { runSeeds(t, 1, seedCount(600), raceMode) }
+
 // protocol2Faults has the property that protocol 2 violates in a plan.
 var protocol2Faults = map[string]string{
 	"blank-node-starts-first":   "lost",

@@ -134,7 +134,11 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 		}
 	}
 	if s.Test {
-		warn(file.lint(cfg))
+		warnings, err := checkFenceConf(cfg, m)
+		if warn(append(file.lint(cfg), warnings...)); err != nil {
+			complain("%s", err)
+			return leave(sys, exitMainConfig)
+		}
 	} else if up == nil {
 		warn(file.explainRefusal(cfg)) // the transport refuses SCTP only later
 	}

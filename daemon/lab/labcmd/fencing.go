@@ -20,10 +20,10 @@ func (l *lab) setUpFencing(c *cluster.Cluster) error {
 	if err != nil {
 		return err
 	}
-	// The lab's Pacemaker has no devices. The delay exceeds the time by which two partitions may differ in forming their rings.
+	// The lab's Pacemaker has no devices. The delay allows for a busy host.
 	conf := fmt.Sprintf("action: off\npacemaker: no\ndelay: %dms\n", 2000+2*c.Opt.TokenMS)
 	for _, n := range c.Nodes {
-		conf += fmt.Sprintf("\ndevice {\n\tnode: %s\n\tagent: %s\n}\n", n.Name, cluster.AgentPath)
+		conf += fmt.Sprintf("\ndevice {\n\tnode: %s\n\tagent: %s\n\ttimeout: 10s\n}\n", n.Name, cluster.AgentPath)
 	}
 	for _, n := range c.Nodes {
 		if _, err := n.InstallFenceAgent(self, l.switchPower); err != nil {

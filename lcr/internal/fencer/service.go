@@ -2,7 +2,6 @@ package fencer
 
 import (
 	"context"
-	"errors"
 	"sync"
 
 	"github.com/corosync-go/corosync/lcr/fencecore"
@@ -14,10 +13,10 @@ import (
 
 // service is the process of one node.
 type service struct {
-	server component.Server
-	daemon fencing.Daemon
-	log    hostio.Log
-	wake   chan struct{}
+	server  component.Server
+	cluster cluster
+	log     hostio.Log
+	wake    chan struct{}
 
 	// The server's mutex guards these.
 	state   fencecore.State
@@ -27,12 +26,12 @@ type service struct {
 
 // Run serves until ctx ends, or the daemon does. It returns when its agents have been killed.
 func Run(ctx context.Context) error {
-	daemon, err := fencing.DialDaemon(ctx)
-	if err != nil {
+	s := &service{wake: make(chan struct{}, 1)}
+	if err := s.cluster.dial(ctx); err != nil {
 		hostio.ReportError(err)
 		return err
 	}
-	s := &service{daemon: daemon, log: hostio.NewLog(ipcmsg.FenceService), wake: make(chan struct{}, 1)}
+	s.log = hostio.NewLog(ipcmsg.FenceService)
 	defer s.log.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
@@ -43,13 +42,14 @@ func Run(ctx context.Context) error {
 		Name: ipcmsg.FenceService, Version: "1", Service: &s.state, Ephemeral: true, RootOnly: true, Changed: s.wakeUp,
 		Ready: func() {
 			s.server.Enter(&s.client)
+			go func() { s.log.Warningf("corosync-fence check is unavailable: %v", s.serveChecks(ctx)) }()
 			background.Go(func() { newDriver(s).run(ctx) })
 		},
 	}
-	err = s.server.Run(ctx)
+	err := s.server.Run(ctx)
 	cancel()
 	background.Wait()
-	return errors.Join(err, daemon.Close())
+	return err
 }
 
 func (s *service) wakeUp() {

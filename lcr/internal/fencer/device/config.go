@@ -39,6 +39,14 @@ type option struct{ name, value string }
 // String tells the devices of a node apart.
 func (d Device) String() string { return fmt.Sprintf("%s (line %d)", filepath.Base(d.Agent), d.line) }
 
+// Line is where the device begins in the file.
+func (d Device) Line() int { return d.line }
+
+// Delegates reports whether fencing is up to Pacemaker, given whether it runs in the cluster.
+func (c Config) Delegates(running bool) bool {
+	return c.Pacemaker == "yes" || c.Pacemaker == "auto" && running
+}
+
 func defaults() Config {
 	return Config{
 		Action: "reboot", Pacemaker: "auto",

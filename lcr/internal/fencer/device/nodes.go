@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/fencing"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -51,9 +50,9 @@ func (c Config) DevicesOf(n ipcmsg.NamedNode, nodes []ipcmsg.NamedNode) (devices
 	return devices, err
 }
 
-func noDevice(n ipcmsg.NamedNode) string { return ConfigFile + " has no device for " + fencing.Name(n) }
+func noDevice(n ipcmsg.NamedNode) string { return ConfigFile + " has no device for " + n.Label() }
 
-// Mismatches describes where the file disagrees with the nodelist.
+// Mismatches describes where the file disagrees with the nodelist, or gives two nodes one plug.
 func (c Config) Mismatches(nodes []ipcmsg.NamedNode) (problems []string) {
 	if _, err := Resolve(c.Prefer, nodes); err != nil && c.Prefer != "" {
 		problems = append(problems, fmt.Sprintf("%s: prefer %v", ConfigFile, err))
@@ -71,6 +70,7 @@ func (c Config) Mismatches(nodes []ipcmsg.NamedNode) (problems []string) {
 			problems = append(problems, noDevice(n))
 		}
 	}
+	problems = append(problems, c.sharedPlugs(index)...)
 	const shown = 20
 	if more := len(problems) - shown; more > 1 {
 		return append(problems[:shown], fmt.Sprintf("%s has %d more mismatches", ConfigFile, more))

@@ -14,7 +14,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
-// maxOptions bounds the options of a device. An agent's output is searched for each.
+// maxOptions bounds the options of a device.
 const maxOptions = 256
 
 // parse reads fence.conf. Any line may hold a password, so errors quote none.
@@ -120,7 +120,7 @@ func (d *Device) addOption(name, value string) error {
 	if !optionName.MatchString(name) {
 		return errors.New("the name of an option has only letters, digits, - and _")
 	}
-	switch strings.ToLower(strings.ReplaceAll(name, "-", "_")) {
+	switch canonical(name) {
 	case "action", "option": // the second is an older name
 		return errors.New("the service chooses the action; set action outside the device section")
 	case "help", "version":

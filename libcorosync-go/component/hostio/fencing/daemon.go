@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strconv"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -76,12 +75,4 @@ func (d Daemon) request(ctx context.Context, id int32, body []byte) (response []
 func Encode(message any) []byte {
 	b, _ := json.Marshal(message)
 	return b
-}
-
-// Name is how messages call a node.
-func Name(n ipcmsg.NamedNode) string {
-	if n.Name != "" {
-		return n.Name
-	}
-	return "node " + strconv.FormatUint(uint64(n.ID), 10)
 }

@@ -56,6 +56,7 @@ const (
 	OpSucceed  Op = "succeed"
 	OpFail     Op = "fail"
 	OpWithdraw Op = "withdraw" // the node has rejoined
+	OpAnnounce Op = "announce" // Detail has the settings from which the sender derives its turns in a race
 )
 
 // Change is a change of the service's state, in JSON. For a client, Key has the current ring.

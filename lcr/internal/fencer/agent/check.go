@@ -1,14 +1,13 @@
-package device
+package agent
 
 import (
 	"context"
-	"encoding/xml"
 	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
-	"strings"
+	"syscall"
 
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -17,17 +16,17 @@ const exitOff = 2
 
 // Check tests, without fencing, that the device could perform an action on the target. running says that the target is known
 // to have power.
-func (d Device) Check(ctx context.Context, action string, target ipcmsg.NamedNode, running bool) error {
-	actions := d.actions(ctx)
+func (r Runner) Check(ctx context.Context, d device.Device, action string, target ipcmsg.NamedNode, running bool) error {
+	actions := actionsOf(ctx, d)
 	if actions != nil && !slices.Contains(actions, action) {
 		return fmt.Errorf("%v: the agent does not support the action %s", d, action)
 	}
 	// "monitor" only reaches the device. It succeeds even if the plug is missing or wrong.
-	if err := d.Run(ctx, "monitor", target); err != nil || !slices.Contains(actions, "status") {
+	if err := r.Run(ctx, d, "monitor", target); err != nil || !slices.Contains(actions, "status") {
 		return err
 	}
-	err := d.Run(ctx, "status", target)
-	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != exitOff {
+	err := r.Run(ctx, d, "status", target)
+	if exit, ok := errors.AsType[exitError](err); !ok || syscall.WaitStatus(exit).ExitStatus() != exitOff {
 		return err
 	}
 	if running { // the agent would find nothing to switch off, and succeed
@@ -36,16 +35,15 @@ func (d Device) Check(ctx context.Context, action string, target ipcmsg.NamedNod
 	return nil
 }
 
-// actions returns those that the agent advertises, or nil if it has no metadata, like a simple script.
-func (d Device) actions(ctx context.Context) (names []string) {
-	output, err := execute(ctx, d.Timeout, "action=metadata\n", d.Agent)
-	start := strings.Index(output, "<resource-agent") // warnings may precede it
+// actionsOf returns those that the agent advertises, or nil if it has no metadata, like a simple script.
+func actionsOf(ctx context.Context, d device.Device) (names []string) {
+	output, err := Command{Program: d.Agent, Input: "action=metadata\n", Timeout: d.Timeout}.run(ctx)
 	var metadata struct {
 		Actions []struct {
 			Name string `xml:"name,attr"`
 		} `xml:"actions>action"`
 	}
-	if err != nil || start < 0 || xml.Unmarshal([]byte(output[start:]), &metadata) != nil {
+	if err != nil || !DecodeXML(output, "resource-agent", &metadata) {
 		return nil
 	}
 	for _, a := range metadata.Actions {

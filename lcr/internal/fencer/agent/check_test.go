@@ -1,18 +1,18 @@
-package device
+package agent
 
 import (
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/corosync-go/corosync/lcr/internal/fencer/device"
 )
 
-func wantCheck(t *testing.T, d Device, action string, running bool, want string) {
+func wantCheck(t *testing.T, d device.Device, action string, running bool, want string) {
 	t.Helper()
-	d.Timeout = time.Minute
-	if err := d.Check(t.Context(), action, target, running); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-		t.Errorf("%s %v, running %t: %v, want %q", d.Agent, d.options, running, err, want)
+	if err := (Runner{t.TempDir()}).Check(t.Context(), d, action, target, running); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		t.Errorf("%s %v, running %t: %v, want %q", d.Agent, d.Input(action, target), running, err, want)
 	}
 }
 
@@ -36,7 +36,7 @@ action=monitor*) ;;
 action=status*) exit "${input##*exit=}";;
 *) exit 9;;
 esac`)
-	status := func(exit string) Device { return Device{Agent: agent, options: []option{{"exit", exit}}} }
+	status := func(exit string) device.Device { return newDevice(t, agent, "exit: "+exit) }
 	wantCheck(t, status("0"), "off", true, "")
 	wantCheck(t, status("0"), "reboot", true, "does not support the action reboot")
 	wantCheck(t, status("1"), "off", false, "exit status 1")
@@ -45,16 +45,16 @@ esac`)
 }
 
 func TestCheckWithoutMetadata(t *testing.T) {
-	wantCheck(t, Device{Agent: writeFile(t, "agent", "#!/bin/sh\ngrep -qx action=monitor")}, "reboot", true, "")
-	wantCheck(t, Device{Agent: "false"}, "reboot", true, "exit status 1")
+	wantCheck(t, newDevice(t, writeFile(t, "agent", "#!/bin/sh\ngrep -qx action=monitor")), "reboot", true, "")
+	wantCheck(t, newDevice(t, "false"), "reboot", true, "exit status 1")
 }
 
 func TestCheckStandardAgents(t *testing.T) {
 	needStandardAgents(t)
-	outlet := func(power string) Device {
-		return Device{Agent: "fence_dummy", options: []option{{"status_file", writeFile(t, "outlet", power)}}}
+	outlet := func(power string) device.Device {
+		return newDevice(t, "fence_dummy", "status_file: "+writeFile(t, "outlet", power))
 	}
 	wantCheck(t, outlet("on"), "reboot", true, "")
 	wantCheck(t, outlet("off"), "reboot", true, "this running node is off")
-	wantCheck(t, Device{Agent: "fence_brocade"}, "reboot", true, "does not support the action reboot")
+	wantCheck(t, newDevice(t, "fence_brocade"), "reboot", true, "does not support the action reboot")
 }

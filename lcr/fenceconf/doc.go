@@ -1,0 +1,2 @@
+// Package fenceconf validates fence.conf for corosync -t. It runs no agent.
+package fenceconf
