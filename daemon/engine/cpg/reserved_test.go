@@ -11,8 +11,8 @@ import (
 func TestClientCannotLeaveForService(t *testing.T) {
 	c := cluster(t, 1)
 	member, other := connect(t, c, 1, 100), connect(t, c, 1, 100)
-	member.join("component kv")
-	other.join("chat")
+	member.mustJoin("component kv")
+	other.mustJoin("chat")
 	c.Run()
 	if res := other.leave("component kv"); res != cserr.Access {
 		t.Errorf("leave under the service's name: %v", res)
@@ -28,7 +28,7 @@ func TestServiceDisplacesEarlierMember(t *testing.T) {
 	c.Form(1)
 	early, member, late := connect(t, c, 1, 100), connect(t, c, 1, 101), connect(t, c, 1, 102)
 	early.ClientUID, member.ClientUID, late.ClientUID = 1000, 0, 1000
-	early.join("plugin a")
+	early.mustJoin("plugin a")
 	engine.AuthorizeMember = func(_ string, uid, _ int, _ bool) cserr.Error {
 		return map[int]cserr.Error{0: cserr.OK, 1000: cserr.Access}[uid]
 	}
@@ -37,5 +37,12 @@ func TestServiceDisplacesEarlierMember(t *testing.T) {
 	}
 	if reserved, other := late.join("plugin a"), late.join("chat"); reserved != cserr.Access || other != cserr.OK {
 		t.Errorf("a user joins the service's group with %v, and another with %v", reserved, other)
+	}
+}
+
+func (p *process) mustJoin(group string) {
+	p.t.Helper()
+	if res := p.join(group); res != cserr.OK {
+		p.t.Fatalf("join %q: %v", group, res)
 	}
 }
