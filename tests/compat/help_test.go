@@ -57,7 +57,7 @@ func sortedSet(list []string) []string { return slices.Compact(slices.Sorted(sli
 
 var (
 	helpLine   = regexp.MustCompile(`(?m)^ {2,6}(-.*?)(?:  | - |$)`)
-	optionName = regexp.MustCompile(`(?:^| )(--?[a-zA-Z][\w-]*)`)
+	optionName = regexp.MustCompile(`(?:^| )(--?[a-zA-Z][\w.-]*)`)
 )
 
 // documented returns the options that have a line of their own in a help text.
