@@ -49,10 +49,7 @@ func testRealTimeNeighbour(t *testing.T, c cluster) {
 // other. The cluster has the default timeouts.
 func testSoak(t *testing.T, c cluster) {
 	duration := harness.Duration(t, 3*time.Minute)
-	c.run(t, `mkdir -p /run/systemd/system/corosync.service.d
-		printf '%s\n' '[Service]' 'Environment=GOGC=1 GODEBUG=gctrace=1' StandardError=append:/run/gctrace \
-			>/run/systemd/system/corosync.service.d/gc.conf
-		systemctl daemon-reload`)
+	c.run(t, "override_unit 'Environment=GOGC=1 GODEBUG=gctrace=1' StandardError=append:/run/gctrace")
 	c.configure(t, encryptedKnet, "")
 	c.startCorosync(t, len(c))
 	c.checkRealTime(t)

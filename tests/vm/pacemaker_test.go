@@ -24,13 +24,10 @@ func TestPacemaker(t *testing.T) {
 	c.mixLibraries(t)
 	// The watchdog timeout (-1) exceeds token + consensus, and msgwait (-4) is twice the watchdog timeout.
 	node1.run(t, "sbd -d ${disk[sbd]} -1 25 -4 50 create; for n in node{1..3}; do sbd -d ${disk[sbd]} allocate $n; done")
-	c.run(t, `sed -i "s|^SBD_WATCHDOG_TIMEOUT=.*|SBD_WATCHDOG_TIMEOUT=25\nSBD_DEVICE=${disk[sbd]}|" /etc/default/sbd
-		echo PCMK_logfile=none >>/etc/default/pacemaker
-		SYSTEMCTL_SKIP_SYSV=1 systemctl enable sbd`)
+	c.run(t, "enable_sbd 25 ${disk[sbd]}; load_filesystem_modules")
 	c.configure(t, storageTotem, "")
 	c.startPacemaker(t)
-	node1.run(t, `retry "crmadmin --dc_lookup --timeout 30s | grep 'node[123]'"
-		cibadmin --replace --scope configuration --xml-file cib.xml`)
+	node1.run(t, "load_cib cib.xml")
 	c.run(t, "retry '[ -e /sys/kernel/config/dlm/cluster/comms/3 ]'")
 
 	step(t, "format, mount and write")
@@ -58,6 +55,7 @@ func TestPacemaker(t *testing.T) {
 	node2.holdLocks(t)
 	rejoined := cluster{node3}
 	rejoined.boot(t)
+	rejoined.run(t, "load_filesystem_modules")
 	rejoined.startPacemaker(t)
 	rejoined.awaitMounts(t)
 	rejoined.startWriters(t)
@@ -87,9 +85,12 @@ func TestPacemaker(t *testing.T) {
 
 func (c cluster) startPacemaker(t *testing.T) {
 	t.Helper()
-	c.run(t, "modprobe softdog; load_filesystem_modules")
+	c.run(t, "modprobe softdog")
 	c.startCorosync(t, 3) // also starts sbd
-	c.run(t, "systemctl start pacemaker; grep -x active /sys/class/watchdog/watchdog0/state")
+	// pacemakerd kills daemons that take 30 s to start, so the guests must not compete for a slow host.
+	for _, g := range c {
+		g.run(t, "start_pacemaker; grep -x active /sys/class/watchdog/watchdog0/state")
+	}
 }
 
 // awaitMounts waits until Pacemaker has mounted the file systems and has no actions pending.

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -99,13 +100,13 @@ func (g *guest) cutPower() {
 	}
 }
 
-// awaitReset waits until the guest resets itself, and checks that the kernel has printed the given cause.
+// awaitReset waits until the guest resets itself, and checks that the kernel has printed the cause, a regular expression.
 func (g *guest) awaitReset(t *testing.T, limit time.Duration, cause string) {
 	t.Helper()
 	if !poll(limit, g.IsOff) {
 		t.Fatalf("%s did not reset within %v", g, limit)
 	}
-	if !strings.Contains(g.read(t, "console.log"), cause) {
+	if !regexp.MustCompile(cause).MatchString(g.read(t, "console.log")) {
 		t.Fatalf("%s is off, but its console does not show %q", g, cause)
 	}
 }

@@ -12,10 +12,10 @@ trap 'rm -rf "$root"' EXIT
 
 # The tree is hard-linked to the cache: replace files, never write to existing ones.
 cp -al "$base" "$root"
-install -D -t "$root/opt/debian" "$root/usr/sbin/corosync-cmapctl"
+install -D -t "$root/opt/debian" "$root"/usr/sbin/corosync{,-cmapctl} "$root/lib/systemd/system/corosync.service"
 cp -RP --remove-destination "$destdir"/. "$root"
 install -t "$root/usr/local/bin" "$vmload" "$guest"/{agent,fence-by-host,rt-neighbour}
-install -m 644 -t "$root/root" "$guest"/{functions.sh,cib.xml}
+install -m 644 -t "$root/root" "$guest"/{functions.sh,cib*.xml}
 install -m 644 -t "$root/etc/systemd/system" "$guest/agent.service"
 
 # Debian's client libraries stay the default. A guest selects ours by switching the linker cache.

@@ -35,6 +35,40 @@ stop_cleanly() {
 	done
 }
 
+# override_unit SETTING... replaces the test's drop-in for corosync.service.
+override_unit() {
+	mkdir -p /run/systemd/system/corosync.service.d
+	printf '%s\n' '[Service]' "$@" >/run/systemd/system/corosync.service.d/test.conf
+	systemctl daemon-reload
+}
+
+# use_c_daemon restores Debian's daemon and its unit.
+use_c_daemon() {
+	cp /opt/debian/corosync /usr/sbin
+	cp /opt/debian/corosync.service /lib/systemd/system
+	systemctl daemon-reload
+}
+
+# enable_sbd WATCHDOG_SECONDS [DEVICE]
+enable_sbd() {
+	sed -i "s|^SBD_WATCHDOG_TIMEOUT=.*|SBD_WATCHDOG_TIMEOUT=$1${2:+\nSBD_DEVICE=$2}|" /etc/default/sbd
+	echo PCMK_logfile=none >>/etc/default/pacemaker
+	SYSTEMCTL_SKIP_SYSV=1 systemctl enable sbd
+}
+
+# start_pacemaker returns when the controller runs. The first command has the emulator translate the libraries beforehand.
+start_pacemaker() {
+	crm_verify --xml-text "$(cibadmin --empty)" || true
+	systemctl start pacemaker
+	grep -q 'controller successfully started' <(journalctl --boot --follow --lines=all -t pacemaker-controld)
+}
+
+# load_cib FILE
+load_cib() {
+	retry "crmadmin --dc_lookup --timeout 30s | grep 'node[123]'"
+	cibadmin --replace --scope configuration --xml-file "$1"
+}
+
 load_filesystem_modules() {
 	modprobe -a dlm gfs2 ocfs2_stack_user ocfs2
 	echo pcmk >/sys/fs/ocfs2/cluster_stack
@@ -57,6 +91,13 @@ isolate() {
 	tc qdisc add dev eth0 root pfifo limit 0
 	sleep "$1"
 	tc qdisc del dev eth0 root
+}
+
+# drop ingress|egress [SOURCE] drops IP packets until the next boot. ARP passes, or one-way loss would become a full cut.
+# The action "trap" discards silently, as a network does. With "drop", the sender would get ENOBUFS.
+drop() {
+	tc qdisc replace dev eth0 clsact
+	tc filter add dev eth0 "$1" protocol ip u32 match ip src "${2:-0.0.0.0/0}" action trap
 }
 
 # signal_daemon SIGNAL
