@@ -68,6 +68,17 @@ func (r *Recorder) confirmRing(p srp.Progress) {
 	}
 }
 
+// disclose is encode for clients. The agent output that an earlier release has recorded stays in the file, for root.
+func (r *record) disclose() []byte {
+	if r.Cause != ipcmsg.CauseFenceFailed {
+		return r.encode()
+	}
+	public := *r
+	public.Evidence, public.encoded = slices.Clone(r.Evidence), nil
+	public.DropAgentOutput()
+	return public.encode()
+}
+
 // Fenced records a result of the fencing service, and reports whether it is valid. Retries that fail again add nothing.
 func (r *Recorder) Fenced(result ipcmsg.FenceResult) bool {
 	phrase, valid := fencingPhrases[result.Cause]

@@ -83,7 +83,7 @@ func TestFenceResults(t *testing.T) {
 	}
 }
 
-func TestAgentOutputOfEarlierReleasesIsDropped(t *testing.T) {
+func TestAgentOutputOfEarlierReleasesIsWithheld(t *testing.T) {
 	const detail = "on node 1: fence_x (line 1): exit status 1: SECRET"
 	dir := t.TempDir()
 	r := start(Load(dir, ""))
@@ -100,4 +100,7 @@ func TestAgentOutputOfEarlierReleasesIsDropped(t *testing.T) {
 	r.Close(wire.Departure{Reason: wire.DepartureStopped})
 	r = start(Load(dir, ""))
 	check()
+	if !bytes.Contains(bytes.Join(r.lines(), nil), []byte(detail)) {
+		t.Error("the stored incident has changed")
+	}
 }

@@ -71,10 +71,6 @@ func (l *Loaded) decode(lines [][]byte) (problem error) {
 			}
 			continue
 		}
-		if rec.Cause == ipcmsg.CauseFenceFailed {
-			rec.DropAgentOutput()
-			rec.encoded = nil
-		}
 		if rec.logged = rec.Cause; rec.Pending { // its survey ended with the process
 			rec.Pending, rec.encoded = false, nil
 		}

@@ -108,7 +108,7 @@ func (r *Recorder) returned(nodes []uint32) {
 // Incidents returns the newest incidents as JSON, newest first. A limit of 0 returns all.
 func (h *history) Incidents(limit int) (list [][]byte) {
 	for _, rec := range slices.Backward(h.records) {
-		if list = append(list, rec.encode()); len(list) == limit {
+		if list = append(list, rec.disclose()); len(list) == limit {
 			break
 		}
 	}

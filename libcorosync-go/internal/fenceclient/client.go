@@ -65,7 +65,7 @@ func (c *Client) Status(ctx context.Context) ([]Node, error) {
 	for _, a := range absences.Absent {
 		n := Node{Absence: a, Ring: absences.Ring, State: fencing.Unfenced}
 		if i := slices.IndexFunc(records, func(r fencing.Record) bool { return r.Key.Covers(a) }); i >= 0 {
-			n.State, n.Detail = records[i].State, records[i].Detail
+			n.State, n.Detail = records[i].State, ipcmsg.WithoutAgentOutput(records[i].Detail)
 		}
 		nodes = append(nodes, n)
 	}
