@@ -35,6 +35,9 @@ func TestServiceDisplacesEarlierMember(t *testing.T) {
 	if res := member.join("plugin a"); res != cserr.OK || !early.Closed {
 		t.Errorf("the service joins with %v; the earlier member is disconnected: %v", res, early.Closed)
 	}
+	if res := late.join("stonith-ng\x00"); res != cserr.Access {
+		t.Errorf("a user poses as Pacemaker's fencer with %v", res)
+	}
 	if reserved, other := late.join("plugin a"), late.join("chat"); reserved != cserr.Access || other != cserr.OK {
 		t.Errorf("a user joins the service's group with %v, and another with %v", reserved, other)
 	}

@@ -64,7 +64,8 @@ func (c *cluster) situation(ctx context.Context) (s situation, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var fencers []uint32
-	if err = c.walk(ctx, cpg.OneGroup, []byte(pacemaker.Group), func(d cpg.Description) { fencers = append(fencers, d.NodeID) }); err != nil {
+	err = c.walk(ctx, cpg.OneGroup, []byte(ipcmsg.PacemakerFencerGroup), func(d cpg.Description) { fencers = append(fencers, d.NodeID) })
+	if err != nil {
 		return s, err
 	}
 	if s.ring, err = c.daemon.Absences(ctx); err != nil {

@@ -6,13 +6,10 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
-// Group is the process group of pacemaker-fenced.
-const Group = "stonith-ng\x00"
-
 // Presence lists the nodes that run Pacemaker, or did when they left.
 type Presence []uint32
 
-// Update takes the nodes of [Group], and a ring that was read after them.
+// Update takes the nodes of [ipcmsg.PacemakerFencerGroup], and a ring that was read after them.
 func (p Presence) Update(group []uint32, ring ipcmsg.Absences) Presence {
 	next := slices.Clone(group)
 	for _, a := range ring.Absent {
