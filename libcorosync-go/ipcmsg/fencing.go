@@ -49,8 +49,8 @@ type Absence struct {
 	Clean bool `json:"clean"`
 	// Crashed is set if its crash notifier has reported the end of its daemon.
 	Crashed bool `json:"crashed,omitempty"`
-	// Silent is the time since that ring last delivered, or else since the local daemon started. Present is for how long the
-	// node had been a member by then. Detection is how long either side may have taken to notice.
+	// Silent is the time since the node is last known to have run, or else since the local daemon started. Present is
+	// for how long it had been a member by then. Detection is how long either side may have taken to notice.
 	Silent    time.Duration `json:"silent_ns,omitempty"`
 	Present   time.Duration `json:"present_ns,omitempty"`
 	Detection time.Duration `json:"detection_ns,omitempty"`

@@ -27,14 +27,22 @@ func (r *Recorder) Absences() ipcmsg.Absences {
 		if rec := r.lastDeparture(id); rec != nil && rec.ID >= r.firstID {
 			cause := rec.departure(id).Cause
 			a.Seen, a.Clean, a.Crashed = rec.Basis.From, cause == ipcmsg.CauseCleanStop, cause == ipcmsg.CauseDaemonCrash
-			a.Silent, a.Detection, a.Unconfirmed = r.age(rec), time.Duration(rec.Basis.Detection)*time.Millisecond, rec.unconfirmed
-			a.Present = max(r.sinceJoin(id)-a.Silent, 0)
+			r.timeAbsence(&a, rec)
 		} else if r.lastID-r.firstID < maxJoins { // no departure can have been dropped
 			a.Silent = r.sinceJoin(id)
 		}
 		all.Absent = append(all.Absent, a)
 	}
 	return all
+}
+
+// timeAbsence adds the times of the incident in which a node has left.
+func (r *Recorder) timeAbsence(a *ipcmsg.Absence, rec *record) {
+	age, detection := r.age(rec), time.Duration(rec.Basis.Detection)*time.Millisecond
+	present := max(r.sinceJoin(a.ID)-age, 0)
+	held := min(r.timeouts.Hold, present) // the last token may have left that node so much earlier
+	detection += detection / 8            // on an idle ring, the timeout starts only when the next hold ends
+	a.Silent, a.Present, a.Detection, a.Unconfirmed = age+held, present-held, detection+held, rec.unconfirmed
 }
 
 // age returns the time since an incident began. Only one from before a live upgrade depends on the time of day.
