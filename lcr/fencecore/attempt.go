@@ -109,7 +109,7 @@ func (a *attempt) finished(now time.Duration, err error) {
 	}
 	if a.deadline != 0 && now >= a.deadline { // it may only be slow, but must not keep the others from their turn
 		a.x.emit(Warning(fmt.Sprintf("fencing %s: this partition's turn has ended: %v", target, err)))
-		a.agents = append(a.agents[1:], agent)
+		a.rotate()
 		return
 	}
 	if !a.job.policy.Delegated {
@@ -117,6 +117,9 @@ func (a *attempt) finished(now time.Duration, err error) {
 	}
 	if agent.Retries > 0 {
 		a.agents[0].Retries, a.due = agent.Retries-1, now+retryPause
+		if r := a.job.race; r != nil && a.due+r.margin() >= a.deadline { // the next turn is for another device
+			a.rotate()
+		}
 		return
 	}
 	a.agents, a.failures = a.agents[1:], append(a.failures, err.Error())
@@ -124,6 +127,8 @@ func (a *attempt) finished(now time.Duration, err error) {
 		a.fail(strings.Join(a.failures, "; "))
 	}
 }
+
+func (a *attempt) rotate() { a.agents = append(a.agents[1:], a.agents[0]) }
 
 func (a *attempt) fail(why string) {
 	a.conclude(fencing.OpFail, fmt.Sprintf("on node %d: %s", a.node, why))

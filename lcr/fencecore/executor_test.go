@@ -104,6 +104,7 @@ func TestExecutor(t *testing.T) {
 		"no common origin":    {scenario{agents: good, unconfirmed: true}, "0s claim, 40s good, 40s succeed"},
 		"others know more":    {scenario{agents: good, delegated: true, elsewhere: true}, "2s claim, 2s good, 2s succeed"},
 		"turn ends":           {scenario{agents: []Agent{{Name: "hung", Retries: 1}, good[0]}}, "0s claim, 0s hung, 40s good, 40s succeed"},
+		"no time to retry":    {scenario{agents: []Agent{{Name: "bad", Retries: 2}, good[0]}, forming: 4 * time.Second}, "0s claim, 0s bad, 4s bad, 40s good, 40s succeed"},
 		"one service is down": {scenario{agents: good, services: []member.Outlook{member.Continues, member.Unavailable}}, "0s claim, 40s good, 40s succeed"},
 		"stranded":            {scenario{agents: good, services: stranded}, "0s claim, 40s fail, 59s claim, 59s fail"},
 		"demanded":            {scenario{agents: good, services: stranded, demanded: true}, "0s claim, 0s good, 0s succeed"},
