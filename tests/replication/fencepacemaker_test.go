@@ -9,6 +9,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/lab"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -131,8 +132,10 @@ func TestFencingFollowsPacemakersPolicy(t *testing.T) {
 		p.Partition([]int{1}, []int{2})
 		p.awaitState(n1, n2, fence.Failed)
 		p.awaitState(n2, n1, fence.Failed)
-		if out, err := p.tool(n1, "fence", "n2"); err == nil || !strings.Contains(out, "up to Pacemaker") {
-			t.Errorf("fence: %v: %s", err, out)
+		for i, n := range p.Nodes {
+			if out, err := p.tool(n, "fence", p.Nodes[1-i].Name); err == nil || !strings.Contains(out, "up to Pacemaker") {
+				t.Errorf("fence on %s: %v: %s", n.Name, err, out)
+			}
 		}
 		p.expectNoWrite()
 		p.expectNone()
@@ -143,6 +146,8 @@ func TestFencingFollowsPacemakersPolicy(t *testing.T) {
 
 	// That result does not apply to the next absence, and a node without Pacemaker does not use its devices.
 	p.rejoin(n2)
+	expectNoFence()
+	n2.Exec(installed(n2, "corosync-cfgtool"), "--replace", ipcmsg.FenceService)
 	expectNoFence()
 	p.Heal()
 	p.awaitHealth()
@@ -162,6 +167,10 @@ func TestFencingFollowsPacemakersPolicy(t *testing.T) {
 		n1.Exec("crm_attribute", "--name", name, "--delete")
 		p.rejoin(n2)
 		p.startPacemaker(n2)
+	}
+	n1.Exec("cibadmin", "--delete", "--xpath", "//primitive[@id='power']")
+	if out, err := p.tool(n1, "check"); err == nil || !strings.Contains(out, "no fence device") {
+		t.Errorf("check without a device: %v: %s", err, out)
 	}
 	p.verify()
 }

@@ -22,6 +22,8 @@ import (
 // statusTimeout is after how long a service counts as hung.
 const statusTimeout = time.Second
 
+const presenceFile = runDir + "/pacemaker-nodes"
+
 // cluster queries the local daemon.
 type cluster struct {
 	daemon fencing.Daemon
@@ -29,8 +31,8 @@ type cluster struct {
 	groups *cpg.Client
 	self   uint32
 
-	mu        sync.Mutex
-	pacemaker pacemaker.Presence
+	mu               sync.Mutex
+	pacemaker, saved pacemaker.Presence
 }
 
 // situation is what the policy depends on, apart from the file.
@@ -43,6 +45,8 @@ type situation struct {
 
 // dial connects for the rest of the process.
 func (c *cluster) dial(ctx context.Context) (err error) {
+	c.saved = pacemaker.LoadPresence(presenceFile)
+	c.pacemaker = c.saved
 	if c.daemon, err = fencing.DialDaemon(ctx); err != nil {
 		return err
 	}
@@ -72,6 +76,9 @@ func (c *cluster) situation(ctx context.Context) (s situation, err error) {
 		return s, err
 	}
 	c.pacemaker = c.pacemaker.Update(fencers, s.ring)
+	if !slices.Equal(c.pacemaker, c.saved) && c.pacemaker.Save(presenceFile) == nil { // or else in the next round
+		c.saved = c.pacemaker
+	}
 	s.pacemaker, s.pacemakerHere, s.arbitrated = len(c.pacemaker) > 0, slices.Contains(fencers, c.self), c.arbitrated(ctx)
 	return s, nil
 }

@@ -60,10 +60,8 @@ func agentsOf(config device.Config, target ipcmsg.NamedNode, nodes []ipcmsg.Name
 // raceSettings returns what the two nodes of a race must agree on, or "" if there can be none.
 func raceSettings(p fencecore.Policy, ring ipcmsg.Absences) string {
 	switch nodes := fencing.Nodelist(ring); {
-	case len(nodes) != 2 || p.Arbitrated || p.Err != nil || !p.Delegated && p.Timeout == 0:
+	case len(nodes) != 2 || p.Arbitrated || p.Err != nil || p.Delegated || p.Timeout == 0:
 		return ""
-	case p.Delegated:
-		return "Pacemaker"
 	case p.Preferred == 0:
 		p.Preferred = min(nodes[0].ID, nodes[1].ID)
 	}

@@ -38,7 +38,7 @@ func (d Device) outlets() (outlets []string) {
 	}
 	device := address + "\n" + strings.Join(others, "\n") + "\n"
 	for plug := range strings.SplitSeq(plugs, ",") {
-		outlets = append(outlets, device+strings.TrimSpace(plug))
+		outlets = append(outlets, device+strings.TrimLeft(strings.TrimSpace(plug), "0"))
 	}
 	return outlets
 }

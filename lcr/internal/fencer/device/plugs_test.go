@@ -16,7 +16,7 @@ func TestSharedPlugs(t *testing.T) {
 		{"ip: pdu;plug: 1", "ip: pdu;plug: 2", false},
 		{"ip: pdu;plug: 1", "ip: other;plug: 1", false},
 		{"ip: pdu;plug: 1;password: x", `port: "1";ipaddr: PDU;passwd: y;power-wait: 5`, true},
-		{"ip: pdu;plug: 1,2", "ip: pdu;plug: 2, 3", true},
+		{"ip: pdu;plug: 1,2", "ip: pdu;plug: 3, 02", true},
 		{"ip: pdu;plug: 1;switch: 1", "ip: pdu;plug: 1;switch: 2", false},
 		{"ip: bmc;lanplus: 1", "ip: bmc", true},
 		{"ip: bmc;ipport: 6231", "ip: bmc;ipport: 6232", false},

@@ -3,11 +3,13 @@ package pacemaker
 import (
 	"context"
 	"errors"
+	"fmt"
 
+	"github.com/corosync-go/corosync/lcr/internal/fencer/agent"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
-// CheckPolicy fails if Pacemaker's options keep it from fencing.
+// CheckPolicy fails if Pacemaker's configuration keeps it from fencing.
 func (c Client) CheckPolicy(ctx context.Context) error {
 	var status struct {
 		Options struct {
@@ -23,6 +25,11 @@ func (c Client) CheckPolicy(ctx context.Context) error {
 		return errors.New("stonith-enabled is false, so services would wait for an administrator after a failure")
 	case status.Options.Maintenance == "true":
 		return errors.New("maintenance-mode is on, so services would wait for its end after a failure")
+	}
+	const devices = "//primitive[@class='stonith'] | //template[@class='stonith'] | //nvpair[@name='have-watchdog'][@value='true']"
+	search := agent.Command{Program: "cibadmin", Args: []string{"--query", "--xpath", devices}, Timeout: queryTimeout}
+	if _, err := c.Runner.Output(ctx, search, search.Program); err != nil {
+		return fmt.Errorf("cibadmin finds no fence device and no watchdog: %w", err)
 	}
 	return nil
 }

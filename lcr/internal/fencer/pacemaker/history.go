@@ -15,9 +15,12 @@ const (
 	queryTimeout = 20 * time.Second
 	// The history is read less often as the wait lasts.
 	minPoll, maxPoll = 300 * time.Millisecond, 5 * time.Second
-	// powerLag is for how long a node may still send after its agent has reported success, as with IPMI's power cycle. It also
-	// covers the whole seconds of the history in 2.1.5.
+	// powerLag is for how long a node may still send after its agent has reported success, as with IPMI's power cycle.
 	powerLag = 10 * time.Second
+	// resolution covers the whole seconds of the history in 2.1.5.
+	resolution = 1200 * time.Millisecond
+	// longestReboot bounds the time for which an agent may still run after its target has rejoined.
+	longestReboot = 10 * time.Minute
 )
 
 // ErrElsewhere says that this node cannot read the history.
@@ -67,16 +70,25 @@ func (h history) has(status string, now time.Time, within time.Duration) bool {
 	return false
 }
 
+// tolerance returns by how much a success may precede the last traffic of a node that had been present for some time. Traffic
+// of a recent member after a success shows that the success was the reboot from which it has returned.
+func tolerance(present time.Duration) time.Duration {
+	if present > longestReboot {
+		return powerLag
+	}
+	return min(present, resolution)
+}
+
 // Await returns nil once Pacemaker has fenced a node, which has been absent for some time, after being present for another.
-// Pacemaker also fences members, so its result can precede the new ring. One from before the node joined never counts.
+// Pacemaker also fences members, so its result can precede the new ring.
 func (c Client) Await(ctx context.Context, target ipcmsg.NamedNode, absent, present, timeout time.Duration) error {
 	for begin := time.Now(); ; {
 		h, err := c.history(ctx, target)
 		waited := time.Since(begin)
 		switch {
-		case h.has("success", time.Now(), waited+absent+min(present, powerLag)):
+		case h.has("success", time.Now(), waited+absent+tolerance(present)):
 			return nil
-		case h.has("failed", time.Now(), waited+time.Second):
+		case h.has("failed", time.Now(), waited+resolution):
 			return errors.New("an attempt of Pacemaker has failed; see stonith_admin --verbose --history '*'")
 		case err != nil && waited >= min(maxPoll, timeout): // its fencer may be restarting
 			return err

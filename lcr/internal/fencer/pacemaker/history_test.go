@@ -34,13 +34,21 @@ func TestHistory(t *testing.T) {
 	}
 }
 
+// A slow agent reports a reboot 9 s after its target has rejoined, and the link fails 3 s later.
+func TestLateResultOfAnEarlierReboot(t *testing.T) {
+	if recent, settled := tolerance(12*time.Second), tolerance(time.Hour); recent >= 3*time.Second || settled < 3*time.Second {
+		t.Errorf("%v for a recent member, %v for another", recent, settled)
+	}
+}
+
 func TestPresence(t *testing.T) {
 	absent := func(id uint32, clean bool) ipcmsg.Absence {
 		return ipcmsg.Absence{NamedNode: ipcmsg.NamedNode{ID: id}, Clean: clean}
 	}
 	// Node 2 is a member that has stopped Pacemaker, and node 5 never ran it.
 	got := Presence{2, 3, 4}.Update([]uint32{1}, ipcmsg.Absences{Absent: []ipcmsg.Absence{absent(3, false), absent(4, true), absent(5, false)}})
-	if !slices.Equal(got, Presence{1, 3}) {
-		t.Error(got)
+	path := t.TempDir() + "/nodes"
+	if err := got.Save(path); err != nil || !slices.Equal(LoadPresence(path), Presence{1, 3}) {
+		t.Error(got, err)
 	}
 }

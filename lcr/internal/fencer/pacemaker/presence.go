@@ -1,6 +1,8 @@
 package pacemaker
 
 import (
+	"encoding/json"
+	"os"
 	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -17,5 +19,23 @@ func (p Presence) Update(group []uint32, ring ipcmsg.Absences) Presence {
 			next = append(next, a.ID)
 		}
 	}
-	return next
+	slices.Sort(next)
+	return slices.Compact(next)
+}
+
+// LoadPresence returns what an earlier process of the service has saved, if anything.
+func LoadPresence(path string) (p Presence) {
+	if data, err := os.ReadFile(path); err != nil || json.Unmarshal(data, &p) != nil {
+		return nil
+	}
+	return p
+}
+
+// Save replaces the file. Absent nodes cannot be asked again after a restart.
+func (p Presence) Save(path string) error {
+	data, _ := json.Marshal(p) // numbers always encode
+	if err := os.WriteFile(path+".new", data, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path)
 }
