@@ -43,6 +43,8 @@ func TestConfigTestLikeC(t *testing.T) {
 			if code != wantCode {
 				t.Errorf("exit code %d, C daemon %d", code, wantCode)
 			}
+			// An invalid key may be a stray secret; see docs/differences.md.
+			want = strings.NewReplacer(`key "ab"`, `key "[redacted]"`, `key "totem.zo rk"`, `key "totem.[redacted]"`).Replace(want)
 			w, g := messages(want), messages(got)
 			if !strings.HasPrefix(g[0], w[0]) || !strings.HasPrefix(g[len(g)-1], w[len(w)-1]) && len(w) > 1 {
 				t.Errorf("\ngot  %q\nwant %q", g, w)
