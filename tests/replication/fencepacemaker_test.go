@@ -28,6 +28,15 @@ const pacemakerCIB = `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="
 	<meta_attributes id="m"><nvpair id="priority" name="priority" value="10"/></meta_attributes></primitive>
 </resources><constraints/></configuration><status/></cib>`
 
+// pacemakerAgent prints its own metadata. The controller's user cannot run the lab's agent, and failures stall its actions.
+const pacemakerAgent = `#!/bin/sh
+input=$(cat)
+case $input in
+*action=metadata*) echo '<resource-agent name="fence_dummy"><parameters><parameter name="plug"/></parameters>
+	<actions><action name="reboot"/><action name="off"/><action name="monitor"/></actions></resource-agent>';;
+*) echo "$input" | ` + lab.AgentPath + `;;
+esac`
+
 // pacemakerPair has two nodes under Pacemaker. Their fence.conf has devices too, which would fire at once.
 type pacemakerPair struct{ *fencedCluster }
 
@@ -41,7 +50,7 @@ func newPacemakerPair(t *testing.T) pacemakerPair {
 	p.configure("delay: 0s", labDevice)
 	p.startLoad()
 	for _, n := range p.Nodes {
-		n.Exec("sh", "-c", `printf '#!/bin/sh\nexec %s\n' "$0" >"$1"; chmod +x "$1"; mount --bind "$1" "$2"`, lab.AgentPath, "/etc/corosync/wrapper", agent)
+		n.Exec("sh", "-c", `echo "$0" >"$1"; chmod 755 "$1"; mount --bind "$1" "$2"`, pacemakerAgent, "/etc/corosync/wrapper", agent)
 		n.Exec("sh", "-c", `echo "$0" | install -o hacluster -g haclient -m 600 /dev/stdin /var/lib/pacemaker/cib/cib.xml`, pacemakerCIB)
 		p.startPacemaker(n)
 	}
