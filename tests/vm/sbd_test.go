@@ -55,12 +55,13 @@ func TestWatchdogFencing(t *testing.T) {
 		{"C/Cut", cNode, "freeze", "drop ingress; drop egress"},
 		{"C/InboundLoss", cNode, "freeze", "drop ingress"},
 		{"C/OutboundLoss", cNode, "freeze", "drop egress"},
-		// With "freeze" the resource runs twice: the C node keeps trying to merge, which blocks the CIB update that sbd needs.
-		{"C/PartialPartition", cNode, "suicide", "drop ingress " + goNode.address()},
 		{"Go/Cut", goNode, "freeze", "drop ingress; drop egress"},
 		{"Go/FullTransmitQueue", goNode, "freeze", "background isolate infinity"},
 		{"Go/Paused", goNode, "freeze", "kill -STOP $(daemon_pid)"},
 		{"Go/Killed", goNode, "freeze", "kill -KILL $(daemon_pid)"},
+		// This case is the last, because a controller keeps to "suicide" until it restarts.
+		// With "freeze" the resource runs twice: the C node keeps trying to merge, which blocks the CIB update that sbd needs.
+		{"C/PartialPartition", cNode, "suicide", "drop ingress " + goNode.address()},
 	} {
 		passed := t.Run(tc.name, func(t *testing.T) {
 			c.rejoinFenced(t)
