@@ -18,9 +18,11 @@ import (
 // switchLatency is how long the power switch takes. A second request within that time would kill both nodes.
 const switchLatency = 2 * time.Second
 
+// pacemakerCIB runs one action at a time, because the controller of 2.1.5 can miss the end of concurrent metadata requests.
 const pacemakerCIB = `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
 	<nvpair id="delay" name="priority-fencing-delay" value="30s"/><nvpair id="deadtime" name="dc-deadtime" value="5s"/>
+	<nvpair id="batch" name="batch-limit" value="1"/>
 </cluster_property_set></crm_config><nodes/><resources>
 <primitive id="power" class="stonith" type="fence_dummy">
 	<instance_attributes id="a"><nvpair id="hosts" name="pcmk_host_list" value="n1 n2"/></instance_attributes></primitive>
