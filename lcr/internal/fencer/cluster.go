@@ -113,7 +113,7 @@ func (c *cluster) outlooks(ctx context.Context) map[string]member.Outlook {
 	// The groups also show services that were started by hand. After an error the daemon is gone, and this process ends.
 	responses := map[string]chan member.Outlook{}
 	_ = c.walk(ctx, cpg.NameOnly, nil, func(d cpg.Description) {
-		if name, ok := strings.CutPrefix(d.Group, string(component.Group(""))); ok {
+		if name, ok := strings.CutPrefix(d.Group, ipcmsg.ComponentGroupPrefix); ok {
 			response := make(chan member.Outlook, 1)
 			responses[name] = response
 			go func() { response <- outlookOf(ctx, name) }()
