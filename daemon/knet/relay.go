@@ -51,7 +51,7 @@ func (n *host) direct(now clock.Instant) relay.Direct {
 		case l == nil || !l.live.Answered():
 		case l.live.Up() && l.doubt == 0:
 			return relay.Working
-		case !l.live.Up() || now.Sub(l.doubt) < unansweredPings*l.live.Retry():
+		case !l.live.Up() || now.Sub(l.doubt) < max(unansweredPings*l.live.Retry(), 2*l.live.RoundTrip()):
 			state = relay.Uncertain
 		}
 	}
