@@ -46,6 +46,9 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 	c.run(c.exp(time.Second))
 	from := c.world.Now().Sub(c.begin)
 	c.startLasting(s.Faults)
+	if !slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Node != fault.AllNodes }) {
+		c.forbidQuarantine()
+	}
 	c.run(s.Duration)
 	a := measureAvailability(s, clients, from)
 	if guaranteesAvailability(s) {

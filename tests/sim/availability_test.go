@@ -26,6 +26,8 @@ func TestRareLastingFaults(t *testing.T) {
 		"outage begins during a stall":                2246,
 		"slight loss causes a long stall":             2384,
 		"only old messages make progress":             2465,
+		"round trip exceeds the ping interval":        2793,
+		"one node accuses under loss everywhere":      3713,
 		"two quarantined nodes share a ring":          5011,
 		"clone fills in the commit token":             8562,
 		"pauses are shorter than the probe timeout":   11144,
@@ -59,6 +61,31 @@ func TestLossOfFragmentsIsMasked(t *testing.T) {
 	r, a := available(t, fiveMinutes(1, 3, 60_000, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 10}))
 	if a.Longest > 3*time.Second || r.Rings > 3*3 || r.Faults["quarantine at the end"] > 0 {
 		t.Errorf("%v, %d configurations, %v", a.Gaps, r.Rings, r.Faults)
+	}
+}
+
+// A C node retransmits a lost token late, so stalls are long. It also sends no reports, so one node's verdict counts.
+func TestLossEverywhereQuarantinesNobody(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		s := fiveMinutes(seed+1, 3, 3000, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: float64(10 + seed%2*10)})
+		s.CNodes, s.Token = []int{1}, []time.Duration{1, 3, 10}[seed%3]*time.Second
+		available(t, s)
+	}
+}
+
+func TestSickNodeInALossyNetwork(t *testing.T) {
+	t.Parallel()
+	for _, f := range []fault.Fault{
+		{Kind: fault.Loss, Node: 3, Percent: 50},
+		{Kind: fault.Narrow, Node: 3, BitsPerSecond: 256_000, Delay: 200 * time.Millisecond},
+		{Kind: fault.Narrow, Node: 3, BitsPerSecond: 1_000_000, Delay: 100 * time.Millisecond},
+	} {
+		s := fiveMinutes(4, 5, 3000, f)
+		s.Duration, s.Faults = time.Minute, append(s.Faults, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: 5})
+		if _, a := available(t, s); a.lostQuorum || a.evicted || tooSlow(s, a.Gaps) {
+			t.Errorf("%v: %v, quorum lost: %t, healthy node evicted: %t", s, a.Gaps, a.lostQuorum, a.evicted)
+		}
 	}
 }
 

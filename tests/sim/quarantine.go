@@ -26,6 +26,17 @@ func (c *Cluster) quarantining() bool {
 	})
 }
 
+// forbidQuarantine reports the first quarantine before Heal as a violation.
+func (c *Cluster) forbidQuarantine() {
+	found := false
+	c.repeat(500*time.Millisecond, func() {
+		if !found && c.quarantining() {
+			found = true
+			c.violate("availability", "a node is quarantined for a fault of the whole network: %s", c.states())
+		}
+	})
+}
+
 // awaitReadmission lets the probations pass that the faults have caused. The bound for healing counts from their end.
 func (c *Cluster) awaitReadmission() {
 	c.faults["quarantine at the end"]++

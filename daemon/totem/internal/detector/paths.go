@@ -44,6 +44,12 @@ type path struct {
 
 func (p *path) misses() int { return bits.OnesCount64(p.missed) }
 
+// randomLosses counts the lost probes, but only two of each outage.
+func (p *path) randomLosses() int {
+	lost := p.missed &^ p.answered
+	return bits.OnesCount64(lost &^ (lost >> 1 & (lost >> 2)))
+}
+
 func (p *path) worseThan(misses, margin int) bool { return p.misses() >= 2*misses+margin }
 
 // latest is the mask of the last n rounds.
@@ -60,7 +66,10 @@ type paths struct {
 	sentAt [Rounds]clock.Instant
 	// baseline is the number of misses of the worst path to the best quorum; window if there is no quorum.
 	baseline int
-	poor     []totem.NodeID
+	// background is the recent peak of the random loss that all paths share. One window is too small a sample: under lasting
+	// loss, some path sooner or later misses far fewer probes than another by chance.
+	background int
+	poor       []totem.NodeID
 }
 
 func (t *paths) find(id totem.NodeID) *path {
@@ -85,6 +94,9 @@ func (t *paths) begin(now clock.Instant, nodes []totem.NodeID, patience int) {
 	}
 	t.all, t.round = all, (t.round+1)%Rounds
 	t.sentAt[t.round] = now
+	if t.round == 0 {
+		t.background = t.background * 7 / 8
+	}
 }
 
 func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patience int) {
@@ -118,19 +130,20 @@ func (t *paths) countQueued(patience int) {
 func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID) bool) {
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
+	leastLost := window
 	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
 		if p.answered>>patience != 0 {
-			best = append(best, p.id)
+			best, leastLost = append(best, p.id), min(leastLost, p.randomLosses())
 		}
 	}
 	switch needed := sort.Search(len(best)+1, func(n int) bool { return quorate(best[:n]) }); {
 	case needed > len(best):
 		t.baseline = window
 	case needed > 0:
-		t.baseline = t.find(best[needed-1]).misses()
+		t.baseline, t.background = t.find(best[needed-1]).misses(), max(t.background, leastLost)
 	}
 	for _, p := range t.all {
-		if p.worseThan(t.baseline, margin) {
+		if p.worseThan(max(t.baseline, t.background), margin) {
 			t.poor = append(t.poor, p.id)
 		}
 	}

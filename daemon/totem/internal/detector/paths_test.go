@@ -23,3 +23,29 @@ func TestBaselineIsTheWorstPathOfTheBestQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestRandomLossIsRemembered(t *testing.T) {
+	const answered, scattered = 1 << 60, 0x111111
+	for name, c := range map[string]struct {
+		earlier uint64
+		rounds  int
+		poor    ids
+	}{
+		"random loss":          {scattered, window, nil},
+		"random loss long ago": {scattered, 4 * window, ids{3}},
+		"outage":               {latest(50), 0, ids{3}},
+	} {
+		var table paths
+		compare := func(second, third uint64) {
+			table.all = []*path{{id: 2, answered: answered, missed: second}, {id: 3, answered: answered, missed: third}}
+			table.compare(2, poorMargin, func(others ids) bool { return len(others) > 0 })
+		}
+		compare(c.earlier, c.earlier)
+		for range c.rounds {
+			table.begin(start, nil, 2)
+		}
+		if compare(0, latest(12)); !slices.Equal(table.poor, c.poor) {
+			t.Errorf("%s: poor %v, want %v", name, table.poor, c.poor)
+		}
+	}
+}

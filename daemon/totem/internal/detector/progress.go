@@ -252,9 +252,10 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 			witnesses = append(witnesses, p.id)
 		}
 	}
-	// Delay alone needs witnesses, because pacing also delays the probes of healthy nodes.
+	// Delay alone needs witnesses, because pacing also delays the probes of healthy nodes. So does loss on all paths: it takes
+	// single links down, and spares the short replies of the nodes that abstain.
 	accused := t.find(id)
-	lossy := bits.OnesCount64(accused.missed&^accused.answered) >= poorMargin
+	lossy := bits.OnesCount64(accused.missed&^accused.answered) >= poorMargin && t.background < suspectMargin
 	if lossy && (id > d.cfg.Self || !slices.Contains(accused.report.Poor, d.cfg.Self)) {
 		witnesses = append(witnesses, abstaining...)
 	}
