@@ -40,9 +40,10 @@ func knetFaults(t *testing.T, ds []Daemon) {
 	for l := range 2 {
 		timers += fmt.Sprintf("interface {\nlinknumber: %d\nknet_ping_timeout: 600\nknet_ping_interval: 200\n}\n", l)
 	}
-	// A link of C is patient when it is new, or was down. The token has to be so, too.
+	// Other tests must not starve a node of CPU time: it would be quarantined during the stalls that the loss causes.
 	c := New(t, Options{Nodes: 3, Links: 2, Transport: Knet, TokenMS: 10000, Daemons: ds, TotemText: timers,
-		Totem: append(encrypt("aes256", "sha256", oldKey), KV{Key: "token_coefficient", Value: "0"})})
+		System: []KV{{Key: "priority", Value: "-15"}},
+		Totem:  append(encrypt("aes256", "sha256", oldKey), KV{Key: "token_coefficient", Value: "0"})})
 	ring := c.UpAndFormed(patience)
 	recs := c.RecordAll(Load{Rate: 50, Size: "64:6000", Again: true})
 	c.WaitGroup(patience)
@@ -61,8 +62,7 @@ func knetFaults(t *testing.T, ds []Daemon) {
 		cure()
 		flows()
 		if now := c.WaitRing(patience); now != ring {
-			t.Errorf("%s: ring %s, was %s", what, now, ring)
-			ring = now
+			t.Fatalf("%s: ring %s, was %s", what, now, ring)
 		}
 	}
 	everywhere := func(drop ...string) func() {
