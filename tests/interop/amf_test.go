@@ -79,6 +79,17 @@ func (s stage) expect(id, earlier int, text string) int {
 	return found.pid
 }
 
+// awaitSpare waits until a node's component has registered, and has no assignment.
+func (s stage) awaitSpare(id int) {
+	s.t.Helper()
+	s.Eventually(20*time.Second, func() error {
+		if list := s.says(id); len(list) == 0 || list[len(list)-1].text != "registered" {
+			return fmt.Errorf("node %d has no spare component: %v\n%s", id, list, s.Node(id).ReadLog())
+		}
+		return nil
+	})
+}
+
 // amfConf is a model of a web server: a unit on each node, with one component that does the work. more is for the group.
 func amfConf(nodes []*netns.Node, more, attribute string, component func(*netns.Node) string) string {
 	places, units := "", ""
@@ -118,11 +129,14 @@ func startComponents(t *testing.T, nodes int, conf func([]*netns.Node) string, p
 func TestComponent(t *testing.T) {
 	t.Parallel()
 	program, libraries := compileOurs(t, "testdata/component.c", "-lSaAmf"), netns.BuildLibraries(t)
+	// Unequal start times expose a step that depends on which component registers first.
+	startDelayMS := map[int]int{1: 700, 2: 0, 3: 1400}
 	s := startComponents(t, 3, func(nodes []*netns.Node) string {
 		return amfConf(nodes, "saAmfSGRedundancyModel = 2n\n", "ip {\n10.0.0.100\n}", func(n *netns.Node) string {
-			return fmt.Sprintf("saAmfCompInstantiateCmd = %s\nsaAmfCompCmdEnv {\nSAYS=%s/log/says\nLD_LIBRARY_PATH=%s\n}\n"+
+			return fmt.Sprintf("saAmfCompInstantiateCmd = %s\nsaAmfCompCmdEnv {\nSAYS=%s/log/says\nLD_LIBRARY_PATH=%s\nSTART_DELAY_MS=%d\n}\n"+
 				"saAmfCompRecoveryOnError = component_failover\n"+
-				"safHealthcheckKey = pulse {\nsaAmfHealthcheckPeriod = 100\nsaAmfHealthcheckMaxDuration = 500\n}\nsafHealthcheckKey = own {\n}\n", program, n.Dir(), libraries)
+				"safHealthcheckKey = pulse {\nsaAmfHealthcheckPeriod = 100\nsaAmfHealthcheckMaxDuration = 500\n}\nsafHealthcheckKey = own {\n}\n",
+				program, n.Dir(), libraries, startDelayMS[n.ID])
 		})
 	})
 	const active, standby = "active safCsi=address,safSi=site,safApp=web ip=10.0.0.100", "standby safCsi=address,safSi=site,safApp=web ip=10.0.0.100"
@@ -133,6 +147,9 @@ func TestComponent(t *testing.T) {
 	// moves does something to the node that has the work. Another one gets it, and a third one is ready then.
 	moves := func(what string, do func(), to, ready int) {
 		t.Helper()
+		if ready != 0 {
+			s.awaitSpare(ready) // or the failed component may restart sooner, and become the standby
+		}
 		said, begin := s.said(), time.Now()
 		do()
 		pid = s.expect(to, said[to], active)

@@ -153,7 +153,10 @@ int main(void)
 	SaAmfHealthcheckKeyT key = { "pulse", 5 };
 	SaSelectionObjectT object;
 	SaAisErrorT error;
+	const char *delay = getenv("START_DELAY_MS");
 
+	if (delay != NULL)
+		poll(NULL, 0, atoi(delay));
 	signal(SIGUSR1, on_signal);
 	signal(SIGUSR2, on_signal);
 	signal(SIGTERM, on_signal);
