@@ -26,5 +26,15 @@ func (c *Candidate) Compare(live *icmap.Map, old *Config) (changed bool, needRes
 			changed = changed || !p.keys.Has(key) && !c.atStart.Has(key) && key != command
 		}
 	}
-	return changed, p.fixed, nil
+	return changed, c.NeedRestart(live, old), nil
+}
+
+// Preview returns the configuration and the keys that Commit would make live, or the reason why it would refuse.
+// It changes neither live nor old. The keys lack changed entries that a reload drops, such as totem.cluster_name.
+func (c *Candidate) Preview(live *icmap.Map, old *Config) (next *Config, keys *icmap.Map, err error) {
+	p, err := c.plan(live, old, logsys.Discard())
+	if err != nil {
+		return nil, nil, err
+	}
+	return p.config, p.keys, nil
 }

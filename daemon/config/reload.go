@@ -20,6 +20,9 @@ type Candidate struct {
 	err    error
 	// atStart is m with the keys that a start would derive from it.
 	atStart *icmap.Map
+	// start is the configuration that a start would read, or nil with the reason in startErr.
+	start    *Config
+	startErr error
 }
 
 // Prepare reads path for a reload, with the reader of the start. It reads files and resolves names, and
@@ -32,9 +35,9 @@ func Prepare(read ReadFunc, path string, env Env) *Candidate {
 	}
 	// Commit will ask the same questions. They are asked here on a copy, and the answers remembered.
 	scratch := icmap.New()
-	if c.m.CopyTo(scratch) == nil {
+	if c.startErr = c.m.CopyTo(scratch); c.startErr == nil {
 		// Errors turn up again in Commit.
-		_, _ = Read(scratch, c.env, nil)
+		c.start, c.startErr = Read(scratch, c.env, c.origin)
 	}
 	_, _ = findLocal(scratch, c.env)
 	for key := range c.m.All("") {
@@ -100,7 +103,6 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 type reloadPlan struct {
 	config *Config
 	keys   *icmap.Map // to be set, derived ones included
-	fixed  []string   // changed keys that are left out because they need a restart
 }
 
 // plan validates the candidate without changing live or old.
@@ -118,8 +120,7 @@ func (c *Candidate) plan(live *icmap.Map, old *Config, log logsys.Logger) (*relo
 	}
 	p := &reloadPlan{keys: icmap.New()}
 	_ = c.m.CopyTo(p.keys) // both have the same capacity
-	p.fixed = live.DropChanged(p.keys, fixedKeys)
-	for _, key := range p.fixed {
+	for _, key := range live.DropChanged(p.keys, fixedKeys) {
 		log.Noticef("Modified entry '%s' in corosync.conf cannot be changed at run-time", key)
 	}
 	var err error

@@ -1,0 +1,62 @@
+package config
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/icmap"
+)
+
+// NeedRestart lists, in sorted order, the keys that the candidate adds, changes or removes and that only a restart
+// applies. Call it before Commit, which stores some of them in live. It returns nil for an unreadable candidate.
+func (c *Candidate) NeedRestart(live *icmap.Map, old *Config) []string {
+	if c.start == nil {
+		return nil
+	}
+	keys := socketChanges(old, c.start)
+	for i := range Schema {
+		k := &Schema[i]
+		if k.Reload != Live && !k.Ignored && !bytes.Equal(k.effective(live), k.effective(c.m)) {
+			keys = append(keys, k.Name)
+		}
+	}
+	if c.start.LocalNo >= 0 && c.start.NodeID != old.NodeID {
+		keys = append(keys, fmt.Sprintf("nodelist.node.%d.nodeid", c.start.LocalNo))
+	}
+	slices.Sort(keys)
+	return keys
+}
+
+// effective returns the key's value in m, or else its default unless that depends on other keys.
+func (k *Key) effective(m *icmap.Map) []byte {
+	v, ok := m.Get(k.Name)
+	if !ok && k.Default != "" && !strings.Contains(k.Default, ";") {
+		v, _ = Value(k.Name, k.Default)
+	}
+	return v.Data
+}
+
+// socketChanges lists the keys by which the sockets of the links that both configurations have differ.
+func socketChanges(running, start *Config) (keys []string) {
+	multicast := running.Totem.Transport == UDP && start.Totem.Transport == UDP
+	for i := range running.Links {
+		was, next := &running.Links[i], &start.Links[i]
+		if !was.Configured || !next.Configured {
+			continue
+		}
+		note := func(word string, changed bool) {
+			if changed {
+				keys = append(keys, fmt.Sprintf("totem.interface.%d.%s", i, word))
+			}
+		}
+		broadcast := running.Totem.Broadcast != start.Totem.Broadcast
+		note("mcastport", was.Port != next.Port)
+		note("bindnetaddr", !next.Local.IsValid() && next.Bind.IsValid() && was.Bind != next.Bind)
+		note("ttl", multicast && was.TTL != next.TTL)
+		note("broadcast", multicast && broadcast)
+		note("mcastaddr", multicast && !broadcast && was.Mcast != next.Mcast)
+	}
+	return keys
+}
