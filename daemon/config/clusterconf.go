@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -83,10 +82,7 @@ func parseXML(file string, text []byte) (*element, Errors) {
 	if len(text) > maxXMLSize {
 		return fail(1, "file too large; the limit is %d MiB", maxXMLSize>>20)
 	}
-	d := xml.NewDecoder(bytes.NewReader(text))
-	d.CharsetReader = func(charset string, _ io.Reader) (io.Reader, error) {
-		return nil, fmt.Errorf("unsupported encoding %q: must be UTF-8", charset)
-	}
+	d := newXMLDecoder(text)
 	top := &element{}
 	stack := []*element{top}
 	for {

@@ -196,7 +196,7 @@ func TestClusterConfErrors(t *testing.T) {
 		"<cluster>\n<a></b></cluster>":           "2: XML: element <a> closed by </b>",
 		"<cluster>&file;</cluster>":              "1: XML: invalid character entity",
 		"<cluster name='a' config_version='1'/>": "1: <cluster>: there is no <clusternode> in <clusternodes>",
-		`<?xml version="1.0" encoding="latin1"?><cluster/>`:                 `1: xml: opening charset "latin1": unsupported encoding "latin1": must be UTF-8`,
+		`<?xml version="1.0" encoding="other"?><cluster name="é"/>`:         `1: xml: opening charset "other": unsupported encoding; convert the file to UTF-8 with iconv, and declare that`,
 		strings.Repeat("<cluster>", 40):                                     "1: <cluster>: elements are nested more than 32 deep",
 		clusterText(`transport="rdma"`, ""):                                 `2: <cman>: unsupported transport "rdma": must be udp, udpb, udpu or knet`,
 		clusterText("", "\n<totem\ntoken='fast'/>"):                         `4: <totem>: Value of key "totem.token" is expected to be integer in range (0..4294967295), but "fast" was given`,

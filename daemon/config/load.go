@@ -54,14 +54,7 @@ func (l *loader) directories(dir string) error {
 			return err
 		}
 	}
-	// 1.x has sections for services in files of their own too.
-	return l.directory(filepath.Join(dir, "service.d"), func(root *section) {
-		for i := range root.items {
-			if sub := root.items[i].sub; sub != nil && sub.path == "service" {
-				l.walk(sub, "")
-			}
-		}
-	})
+	return l.directory(filepath.Join(dir, "service.d"), l.serviceFile)
 }
 
 func (l *loader) directory(dir string, load func(root *section)) error {
@@ -75,6 +68,9 @@ func (l *loader) directory(dir string, load func(root *section)) error {
 		}
 		if err != nil {
 			return fmt.Errorf("Can't read file %s: %s", p, reason(err))
+		}
+		if filepath.Base(dir) == "service.d" && SkippedServiceFile(p, text) != nil {
+			continue
 		}
 		root, errs := parse(p, text)
 		l.file, l.errs = p, errs

@@ -27,6 +27,9 @@ func (l *linter) duplicates() {
 	if lists := config.Find(l.top, "nodelist"); len(lists) > 1 {
 		l.report(lists[1].Line, "this nodelist overwrites the nodes of the one in line %d; merge them", lists[0].Line)
 	}
+}
+
+func (l *linter) nodeNames() {
 	names := map[string]int{}
 	for _, s := range config.Find(l.top, "nodelist.node.name") {
 		if line, seen := names[s.Value]; seen {
@@ -72,9 +75,6 @@ func (l *linter) combinations() {
 	}
 	if s := config.Last(l.top, "totem.rrp_mode"); s.Value == "active" && config.Last(l.top, "totem.link_mode").Line == 0 {
 		l.report(s.Line, "rrp_mode is ignored, so the links are passive; rename it to link_mode")
-	}
-	if list := config.Find(l.top, "quorum"); len(list) > 0 && len(list[0].Body) > 0 && config.Last(l.top, "quorum.provider").Line == 0 {
-		l.report(list[0].Line, `without a provider this section is ignored, and every partition is quorate; add "provider: %s"`, config.Votequorum)
 	}
 	if s := config.Last(l.top, "totem.secauth"); s.Value == "on" && config.Last(l.top, "totem.crypto_cipher").Value == "none" &&
 		config.Last(l.top, "totem.crypto_hash").Value == "none" {

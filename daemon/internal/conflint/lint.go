@@ -31,31 +31,43 @@ type linter struct {
 	top       []config.Statement
 	problems  []Problem
 	hasCipher bool
+	isXML     bool
 }
 
 func (l *linter) report(line int, format string, args ...any) {
 	l.problems = append(l.problems, Problem{config.Pos{File: l.file, Line: line}, fmt.Sprintf(format, args...)})
 }
 
-// Check returns the problems of a file in line order. cfg, if the file yields one, adds those of the resolved addresses.
+// Check returns the problems of a corosync.conf or cluster.conf in line order. cfg, if the file yields one, adds those of
+// the resolved addresses and the derived timeouts.
 func Check(file string, text []byte, cfg *config.Config) []Problem {
-	l := &linter{file: file}
+	l := &linter{file: file, isXML: config.IsClusterConf(text)}
 	switch {
+	case l.isXML:
+		l.clusterConf(text, cfg)
 	case !l.scan(text):
 	case len(l.top) == 0:
 		l.report(0, "the file is empty or has only comments; it needs at least a totem and a nodelist section, see corosync.conf(5)")
 	default:
-		l.hasCipher = config.Last(l.top, "totem.crypto_cipher").Line != 0
-		l.section("", l.top)
+		l.meaning(cfg)
 		l.duplicates()
 		l.links()
-		l.combinations()
-		if cfg != nil {
-			l.addresses(cfg)
-		}
 	}
 	slices.SortStableFunc(l.problems, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
 	return l.problems[:min(len(l.problems), maxProblems)]
+}
+
+// meaning runs the checks that apply to both formats.
+func (l *linter) meaning(cfg *config.Config) {
+	l.hasCipher = config.Last(l.top, "totem.crypto_cipher").Line != 0
+	l.section("", l.top)
+	l.nodeNames()
+	l.combinations()
+	l.splitBrain()
+	if cfg != nil {
+		l.addresses(cfg)
+		l.consensus(cfg)
+	}
 }
 
 // Syntax explains why a file of uidgid.d or service.d cannot be scanned.

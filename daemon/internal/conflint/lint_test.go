@@ -11,7 +11,9 @@ import (
 	"github.com/corosync-go/corosync/daemon/icmap"
 )
 
-const nodes = "nodelist {\nnode {\nnodeid: 1\nring0_addr: 192.0.2.1\n}\nnode {\nnodeid: 2\nring0_addr: 192.0.2.2\n}\n}\n"
+const nodes = "nodelist {\nnode {\nnodeid: 1\nring0_addr: 192.0.2.1\n}\nnode {\nnodeid: 2\nring0_addr: 192.0.2.2\n}\n}\n" + provider
+
+const provider = "quorum {\nprovider: corosync_votequorum\n}\n"
 
 // offline is a host that asks no resolver.
 type offline struct{ config.OS }
@@ -30,42 +32,42 @@ func check(text string) []Problem {
 
 func TestProblems(t *testing.T) {
 	for text, want := range map[string]string{
-		"totem {\nsecauth: yes\n}":                              `f:2: totem.secauth is "yes", which is read as off, so traffic is NOT encrypted; write "secauth: on"`,
-		"totem {\nsecauth: on # encrypt\n}":                     "move the comment to its own line",
-		"totem {\nblock_unlisted_ips: off\n}":                   `read as yes; write "block_unlisted_ips: no"`,
-		"Quorum {\nprovider: x\n}":                              `f:1: unknown section "Quorum" is ignored with all its keys; did you mean quorum?`,
-		"totem {\nquorum {\n}\n}":                               "f:2: section quorum is ignored in section totem; it belongs at the top level",
-		"interface {\n}":                                        "it belongs in section totem",
-		"totem {\nToken: 9000\n}":                               "did you mean token?",
-		"totem {\ntoekn: 9000\n}":                               "did you mean token?",
-		"totem {\ncluster-name: a\n}":                           "did you mean cluster_name?",
-		"totem {\nwait_for_all: 1\n}":                           "f:2: wait_for_all is ignored in section totem; move it to section quorum",
-		"totem {\nknet_ping_timeout: 500\n}":                    "move it to section totem.interface",
-		"token: 9000":                                           "ignored at the top level",
-		"totem.token: 9000":                                     "write token inside section totem",
-		"totem {\ntoken: 3s\n}":                                 "plain number, in ms",
-		"totem {\ntoken: 1000\n}\ntotem {\ntoken: 2000\n}":      "f:5: totem.token has another value in line 2",
-		"totem {\ncluster_name: \"a\"\n}":                       "quotes",
-		"totem {\ntransport: udpu # old\n}":                     "the comment is part of the value",
-		"totem {\ninterface {\nringnumber: 1\n}\n}":             "f:3: ringnumber is ignored, so this section configures link 0; rename it to linknumber",
-		"totem {\ninterface {\n}\ninterface {\n}\n}":            "f:4: the interface section in line 2 also configures link 0",
-		"nodelist {\nnode {\nlink1_addr: a\n}\n}":               "did you mean ring1_addr?",
-		"nodelist {\nnode {\nvotes: 2\n}\n}":                    "did you mean quorum_votes?",
-		"nodelist {\nnode {\nring0_addr: 10.0.0.010\n}\n}":      "is read as 10.0.0.8",
-		"nodelist {\nnode {\nname: a\n}\nnode {\nname: a\n}\n}": "also used in line 3",
-		"nodelist {\n}\nnodelist {\n}":                          "overwrites",
-		strings.Replace(nodes, "2.2", "2.001", 1):               "f:8: 192.0.2.1 is also the address of the node in line 4",
-		strings.Replace(nodes, "192.0.2.2", "127.0.1.1", 1):     "f:8: ring0_addr 127.0.1.1 is the loopback address",
-		"nozzle {\n}":                                           "nozzle devices are not supported",
-		"quorum {\ntwo_node: 1\n}":                              "every partition is quorate",
-		"logging {\ndebug: yes\n}":                              `f:2: logging.debug is "yes", but must be one of: on, off, trace`,
-		"logging {\nto_logfile: yes\n}":                         "set logging.logfile",
-		"totem { # ring\n}":                                     "f:1: a comment needs its own line",
-		"totem {\ntoken = 1\n}":                                 `not "="`,
-		"totem {\rversion: 2\r}\r":                              "carriage return",
-		"# a comment\rtotem {\rversion: 2\r}\r":                 "carriage return",
-		"\xff\xfet\x00":                                         "UTF-16",
-		"":                                                      "f: the file is empty",
+		"totem {\nsecauth: yes\n}":                                           `f:2: totem.secauth is "yes", which is read as off, so traffic is NOT encrypted; write "secauth: on"`,
+		"totem {\nsecauth: on # encrypt\n}":                                  "move the comment to its own line",
+		"totem {\nblock_unlisted_ips: off\n}":                                `read as yes; write "block_unlisted_ips: no"`,
+		"Quorum {\nprovider: x\n}":                                           `f:1: unknown section "Quorum" is ignored with all its keys; did you mean quorum?`,
+		"totem {\nquorum {\n}\n}":                                            "f:2: section quorum is ignored in section totem; it belongs at the top level",
+		"interface {\n}":                                                     "it belongs in section totem",
+		"totem {\nToken: 9000\n}":                                            "did you mean token?",
+		"totem {\ntoekn: 9000\n}":                                            "did you mean token?",
+		"totem {\ncluster-name: a\n}":                                        "did you mean cluster_name?",
+		"totem {\nwait_for_all: 1\n}":                                        "f:2: wait_for_all is ignored in section totem; move it to section quorum",
+		"totem {\nknet_ping_timeout: 500\n}":                                 "move it to section totem.interface",
+		"token: 9000":                                                        "ignored at the top level",
+		"totem.token: 9000":                                                  "write token inside section totem",
+		"totem {\ntoken: 3s\n}":                                              "plain number, in ms",
+		"totem {\ntoken: 1000\n}\ntotem {\ntoken: 2000\n}":                   "f:5: totem.token has another value in line 2",
+		"totem {\ncluster_name: \"a\"\n}":                                    "quotes",
+		"totem {\ntransport: udpu # old\n}":                                  "the comment is part of the value",
+		"totem {\ninterface {\nringnumber: 1\n}\n}":                          "f:3: ringnumber is ignored, so this section configures link 0; rename it to linknumber",
+		"totem {\ninterface {\n}\ninterface {\n}\n}":                         "f:4: the interface section in line 2 also configures link 0",
+		"nodelist {\nnode {\nlink1_addr: a\n}\n}":                            "did you mean ring1_addr?",
+		"nodelist {\nnode {\nvotes: 2\n}\n}":                                 "did you mean quorum_votes?",
+		"nodelist {\nnode {\nring0_addr: 10.0.0.010\n}\n}":                   "is read as 10.0.0.8",
+		"nodelist {\nnode {\nname: a\n}\nnode {\nname: a\n}\n}\n" + provider: "also used in line 3",
+		"nodelist {\n}\nnodelist {\n}":                                       "overwrites",
+		strings.Replace(nodes, "2.2", "2.001", 1):                            "f:8: 192.0.2.1 is also the address of the node in line 4",
+		strings.Replace(nodes, "192.0.2.2", "127.0.1.1", 1):                  "f:8: ring0_addr 127.0.1.1 is the loopback address",
+		"nozzle {\n}":                                                        "nozzle devices are not supported",
+		"quorum {\ntwo_node: 1\n}":                                           "every partition is quorate",
+		"logging {\ndebug: yes\n}":                                           `f:2: logging.debug is "yes", but must be one of: on, off, trace`,
+		"logging {\nto_logfile: yes\n}":                                      "set logging.logfile",
+		"totem { # ring\n}":                                                  "f:1: a comment needs its own line",
+		"totem {\ntoken = 1\n}":                                              `not "="`,
+		"totem {\rversion: 2\r}\r":                                           "carriage return",
+		"# a comment\rtotem {\rversion: 2\r}\r":                              "carriage return",
+		"\xff\xfet\x00":                                                      "UTF-16",
+		"":                                                                   "f: the file is empty",
 	} {
 		if got := check(text); len(got) != 1 || !strings.Contains(got[0].String(), want) {
 			t.Errorf("%q:\ngot  %v\nwant %s", text, got, want)
@@ -113,6 +115,7 @@ func TestSchemaIsKnown(t *testing.T) {
 
 func FuzzCheck(f *testing.F) {
 	f.Add(nodes + "totem {\nsecauth: yes\ninterface {\nringnumber: 1\n}\n}\n")
+	f.Add(clusterXML(`<cman two_node="1"/><totem tokn="1"/>`))
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, p := range Check("f", []byte(text), nil) {
 			if p.Line > strings.Count(text, "\n")+1 {

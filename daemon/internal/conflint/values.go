@@ -85,7 +85,7 @@ func (l *linter) switchValue(name string, key *config.Key, s *config.Statement) 
 		return // it is read as intended
 	}
 	if fix == words.on || fix == words.off {
-		fix = `write "` + s.Name + ": " + fix + `"`
+		fix = "write " + l.assignment(s.Name, fix)
 	}
 	if commented {
 		fix += ", and move the comment to its own line"

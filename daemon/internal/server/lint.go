@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"fmt"
 	"path/filepath"
 
@@ -20,6 +19,8 @@ type rememberedFile struct {
 	// The last file of uidgid.d or service.d. The parser stops at one with an error.
 	includedPath string
 	includedText []byte
+	// The problems of the files of service.d.
+	services []conflint.Problem
 }
 
 func (f *rememberedFile) ReadFile(path string) ([]byte, error) {
@@ -28,16 +29,21 @@ func (f *rememberedFile) ReadFile(path string) ([]byte, error) {
 		f.text, f.read = text, true
 	} else if dir := filepath.Base(filepath.Dir(path)); dir == "uidgid.d" || dir == "read-only" || dir == "service.d" {
 		f.includedPath, f.includedText = path, text
+		if dir == "service.d" {
+			if problems := conflint.ServiceFile(path, text); len(problems) > 0 {
+				f.services, f.includedText = append(f.services, problems...), nil // explained already
+			}
+		}
 	}
 	return text, err
 }
 
 // lint returns the warnings about the file. cfg is nil if the file was refused early.
 func (f *rememberedFile) lint(cfg *config.Config) (lines []string) {
-	if !f.read || bytes.HasPrefix(bytes.TrimSpace(f.text), []byte("<")) { // cluster.conf
+	if !f.read {
 		return nil
 	}
-	for _, p := range conflint.Check(f.path, f.text, cfg) {
+	for _, p := range append(conflint.Check(f.path, f.text, cfg), f.services...) {
 		lines = append(lines, p.String())
 	}
 	return lines

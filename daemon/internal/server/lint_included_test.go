@@ -14,7 +14,7 @@ import (
 func TestRefusalExplainsIncludedFile(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"uidgid.d/a":  {"uidgid {\n" + strings.Repeat("#", 600) + "\n}\n", ":2: the limit for a line is 510 bytes"},
-		"service.d/a": {"service { # comment\n}\n", ":1: a comment needs its own line"},
+		"service.d/a": {"service { # comment\nname: corosync_fence\n}\n", ":1: a comment needs its own line"},
 	} {
 		dir := t.TempDir()
 		file := &rememberedFile{path: filepath.Join(dir, "corosync.conf")}
