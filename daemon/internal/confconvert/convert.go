@@ -3,7 +3,6 @@ package confconvert
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
 )
@@ -19,7 +18,7 @@ func Convert(file string, text []byte, nodes []string) (converted []byte, notes 
 	if !d.last("totem").Section {
 		return nil, nil, fmt.Errorf("%s has no totem section", file)
 	}
-	if len(d.legacy()) > 0 || len(nodes) > 0 {
+	if len(d.legacy()) > 0 || len(nodes) > 0 || d.losesCrypto() {
 		count, err := d.convertNodes(nodes)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", file, err)
@@ -70,37 +69,9 @@ func (d *document) convertTotem() {
 			d.remove(s)
 		}
 	}
-	if d.last("totem.ip_version").Line == 0 {
+	if !slices.Contains(ipVersions, d.last("totem.ip_version").Value) {
 		d.set(totem, "ip_version", "ipv4-6")
-		d.note("Added ip_version, because host names would otherwise resolve to IPv6 first.")
-	}
-}
-
-// convertCrypto keeps traffic encrypted unless the file turns that off: it was the default in 1.x and 2.x.
-func (d *document) convertCrypto() {
-	totem := d.last("totem")
-	cipher, hash := "aes256", "sha256"
-	if d.last("totem.secauth").Value == "off" {
-		cipher, hash = "none", "none"
-	}
-	if s := d.last("totem.crypto_cipher"); s.Line != 0 {
-		cipher = strings.Replace(s.Value, "3des", "aes256", 1)
-	}
-	if s := d.last("totem.crypto_hash"); s.Line != 0 {
-		hash = s.Value
-	}
-	if cipher != "none" && hash == "none" {
-		hash = "sha256"
-	}
-	for _, s := range d.all("totem.secauth") {
-		d.remove(s)
-	}
-	d.set(totem, "crypto_cipher", cipher)
-	d.set(totem, "crypto_hash", hash)
-	if hash == "none" {
-		d.note("Traffic stays unencrypted. To protect it, see SECURITY in corosync.conf(5).")
-	} else {
-		d.note("Set crypto_cipher to %s and crypto_hash to %s. All nodes need the same authkey; the existing one works.", cipher, hash)
+		d.note("Set ip_version, because host names would otherwise resolve to IPv6 first.")
 	}
 }
 
@@ -123,6 +94,11 @@ func (d *document) convertQuorum(nodes int) {
 		return
 	case quorum.Section:
 		d.set(quorum, "provider", config.Votequorum)
+		if d.last("cman.two_node").Value == "1" {
+			d.set(quorum, "two_node", "1")
+		} else if s := d.last("cman.expected_votes"); s.Value != "" {
+			d.set(quorum, "expected_votes", s.Value)
+		}
 	case nodes == 2:
 		d.appendLines("quorum {", "\tprovider: "+config.Votequorum, "\ttwo_node: 1", "}")
 		d.note("Added two_node, so that one node keeps quorum alone. That requires fencing.")

@@ -84,7 +84,7 @@ func TestNodesAreNotGuessed(t *testing.T) {
 }
 
 func FuzzConvert(f *testing.F) {
-	for _, text := range []string{multicast, twoRings, members, sctp, "totem {\ntransport {\n}\n}"} {
+	for _, text := range []string{multicast, twoRings, members, sctp, weighted, sloppy, "totem {\ntransport {\n}\n}"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -2,7 +2,6 @@ package confconvert
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -11,22 +10,35 @@ import (
 
 // document is a file with pending edits. Line numbers always refer to the original.
 type document struct {
-	top     []config.Statement
-	lines   []string
-	removed map[int]bool
-	before  map[int][]string // lines to insert; len(lines)+1 is the end of the file
-	notes   []string
+	top      []config.Statement
+	lines    []string
+	removed  map[int]bool
+	before   map[int][]string // lines to insert; len(lines)+1 is the end of the file
+	comments map[int][]string // text that was moved out of a line; it stays next to that line
+	notes    []string
+	noted    map[string]bool
 }
 
-func scan(file string, text []byte) (*document, error) {
-	top, err := config.Scan(file, text)
-	d := &document{top: top, removed: map[int]bool{}, before: map[int][]string{}}
-	if err != nil {
-		return d, err
+// scan reads a file as 1.x and 2.x did.
+func scan(file string, text []byte) (d *document, err error) {
+	if config.IsClusterConf(text) {
+		return nil, fmt.Errorf("%s is XML; the daemon reads a cluster.conf as it is, see CLUSTER.CONF in corosync.conf(5)", file)
 	}
+	if err := braceconf.CheckEncoding(string(text)); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	if _, err := braceconf.Parse(string(text), braceconf.Lenient); err != nil { // the limits
+		return nil, fmt.Errorf("%s:%w", file, err)
+	}
+	d = &document{removed: map[int]bool{}, before: map[int][]string{}, comments: map[int][]string{}, noted: map[string]bool{}}
 	for line := range braceconf.Lines(string(text)) {
 		d.lines = append(d.lines, strings.TrimSuffix(strings.TrimSuffix(line, "\r\n"), "\n"))
 	}
+	d.repairSyntax()
+	if d.top, err = config.Scan(file, []byte(strings.Join(d.lines, "\n"))); err != nil {
+		return nil, err
+	}
+	d.repairNumbers("", d.top)
 	return d, nil
 }
 
@@ -35,8 +47,8 @@ func (d *document) all(path string) []config.Statement { return config.Find(d.to
 func (d *document) last(path string) config.Statement { return config.Last(d.top, path) }
 
 func (d *document) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(d.notes, text) {
-		d.notes = append(d.notes, text)
+	if text := fmt.Sprintf(format, args...); !d.noted[text] {
+		d.notes, d.noted[text] = append(d.notes, text), true
 	}
 }
 
@@ -87,7 +99,7 @@ func (d *document) appendLines(lines ...string) {
 func (d *document) text() []byte {
 	var out []string
 	for i, line := range d.lines {
-		if out = append(out, d.before[i+1]...); !d.removed[i+1] {
+		if out = append(append(out, d.before[i+1]...), d.comments[i+1]...); !d.removed[i+1] {
 			out = append(out, line)
 		}
 	}

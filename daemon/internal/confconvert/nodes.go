@@ -1,6 +1,7 @@
 package confconvert
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,43 +14,92 @@ import (
 type node struct {
 	name  string
 	addrs []string // by link
+	id    int
+	votes string           // "" for the default
+	entry config.Statement // in the old file, if it has one
 }
 
 // convertNodes completes the nodelist or writes a new one, and returns the number of nodes.
 func (d *document) convertNodes(args []string) (int, error) {
-	listed, links := d.all("nodelist.node"), d.links()
-	if len(args) == 0 && len(listed) > 0 {
-		return len(listed), d.completeNodes(listed, links)
+	nodes, err := d.findNodes(args)
+	if err != nil {
+		return 0, err
 	}
-	nodes := d.members(links)
-	if len(args) > 0 {
-		var err error
+	listed := d.all("nodelist.node")
+	var left []config.Statement
+	if len(listed) == 0 {
+		err = d.inheritVotes(nodes)
+	} else if len(args) > 0 {
+		left, err = pair(nodes, listed, "quorum_votes")
+	}
+	if err != nil {
+		return 0, err
+	}
+	for _, entry := range left {
+		d.remove(entry)
+		d.note("Removed the node in line %d with its ID and its vote: no argument has its name or address.", entry.Line)
+	}
+	d.assignIDs(nodes)
+	d.writeNodes(nodes)
+	return len(nodes), nil
+}
+
+// findNodes returns the nodes of the arguments, or else of the nodelist, or else of the member sections.
+func (d *document) findNodes(args []string) (nodes []node, err error) {
+	links := d.links()
+	switch listed := d.all("nodelist.node"); {
+	case len(args) > 0:
 		if nodes, err = parseNodes(args); err != nil {
-			return 0, err
+			return nil, err
 		}
 		links = max(links, len(nodes[0].addrs))
-	}
-	if len(nodes) == 0 || slices.ContainsFunc(nodes, func(n node) bool { return len(n.addrs) != links }) {
-		return 0, needNodes(links)
-	}
-	lines := []string{"nodelist {"}
-	for i, n := range nodes {
-		lines = append(lines, "\tnode {")
-		if name := d.nameOf(n, links); name != "" {
-			lines = append(lines, "\t\tname: "+name)
+	case len(listed) > 0:
+		for _, entry := range listed {
+			n := node{entry: entry}
+			for link := range links {
+				n.addrs = append(n.addrs, config.Last(entry.Body, addrKey(link)).Value)
+			}
+			nodes = append(nodes, n)
 		}
-		lines = append(lines, "\t\tnodeid: "+strconv.Itoa(i+1))
-		for link, addr := range n.addrs {
-			lines = append(lines, "\t\t"+addrKey(link)+": "+addr)
+	default:
+		nodes = d.members(links)
+	}
+	if len(nodes) == 0 || slices.ContainsFunc(nodes, func(n node) bool { return len(n.addrs) != links || slices.Contains(n.addrs, "") }) {
+		return nil, needNodes(links)
+	}
+	return nodes, nil
+}
+
+// writeNodes edits the entries of the nodelist in place, so that their other keys and comments stay, and adds the rest.
+func (d *document) writeNodes(nodes []node) {
+	var added []string
+	for _, n := range nodes {
+		if n.entry.Name == "node" {
+			for _, key := range d.keysOf(n) {
+				d.set(n.entry, key.Name, key.Value)
+			}
+			continue
 		}
-		lines = append(lines, "\t}")
+		added = append(added, "\tnode {")
+		for _, key := range d.keysOf(n) {
+			added = append(added, "\t\t"+key.Name+": "+key.Value)
+		}
+		added = append(added, "\t}")
 	}
-	for _, s := range d.all("nodelist") {
-		d.remove(s)
+	if list := d.last("nodelist"); list.Section {
+		d.before[list.End] = append(d.before[list.End], added...)
+	} else {
+		d.appendLines(slices.Concat([]string{"nodelist {"}, added, []string{"}"})...)
+		d.note("Added a nodelist.")
 	}
-	d.appendLines(append(lines, "}")...)
-	d.note("Added a nodelist, with node IDs from 1 to %d.", len(nodes))
-	return len(nodes), nil
+}
+
+func (d *document) keysOf(n node) []config.Statement {
+	keys := []config.Statement{{Name: "name", Value: d.nameOf(n)}, {Name: "nodeid", Value: strconv.Itoa(n.id)}, {Name: "quorum_votes", Value: n.votes}}
+	for link, addr := range n.addrs {
+		keys = append(keys, config.Statement{Name: addrKey(link), Value: addr})
+	}
+	return slices.DeleteFunc(keys, func(key config.Statement) bool { return key.Value == "" })
 }
 
 func needNodes(links int) error {
@@ -84,7 +134,7 @@ func parseNodes(args []string) (nodes []node, err error) {
 		if !named {
 			name, addrs = "", arg
 		}
-		n := node{name, strings.Split(addrs, ",")}
+		n := node{name: name, addrs: strings.Split(addrs, ",")}
 		unfit := func(r rune) bool { return !unicode.IsPrint(r) || strings.ContainsRune(" {}#", r) }
 		if strings.ContainsFunc(arg, unfit) || slices.Contains(n.addrs, "") || len(n.addrs) > config.MaxLinks {
 			return nil, fmt.Errorf("the node %q is not of the form [NAME=]ADDRESS[,ADDRESS]... with at most %d addresses", arg, config.MaxLinks)
@@ -95,38 +145,10 @@ func parseNodes(args []string) (nodes []node, err error) {
 }
 
 // nameOf returns the name of a node. Several links require one, so the first address stands in.
-func (d *document) nameOf(n node, links int) string {
-	if n.name != "" || links == 1 {
-		return n.name
+func (d *document) nameOf(n node) string {
+	if name := cmp.Or(n.name, config.Last(n.entry.Body, "name").Value); name != "" || len(n.addrs) == 1 {
+		return name
 	}
 	d.note("Named nodes after their ring0_addr. Change each name to the one that Pacemaker uses for the node.")
 	return n.addrs[0]
-}
-
-func (d *document) completeNodes(listed []config.Statement, links int) error {
-	free, taken := 0, map[int]bool{}
-	for _, s := range listed {
-		taken[nodeID(s)] = true
-	}
-	for _, s := range listed {
-		n := node{name: config.Last(s.Body, "name").Value}
-		for link := range links {
-			n.addrs = append(n.addrs, config.Last(s.Body, addrKey(link)).Value)
-		}
-		if slices.Contains(n.addrs, "") {
-			return needNodes(links)
-		}
-		if name := d.nameOf(n, links); name != n.name {
-			d.set(s, "name", name)
-		}
-		if nodeID(s) != 0 {
-			continue
-		}
-		for free++; taken[free]; {
-			free++
-		}
-		d.set(s, "nodeid", strconv.Itoa(free))
-		d.note("Assigned node IDs that knet can use. Update what refers to the old ones, such as Pacemaker's node entries.")
-	}
-	return nil
 }

@@ -57,6 +57,14 @@ func (d *document) legacy() (list []obstacle) {
 		if s := d.last("totem.interface.ttl"); s.Line != 0 && s.Value != "1" {
 			add(s, "the default transport is now knet, which uses no multicast; remove ttl")
 		}
+	case "knet":
+	default:
+		if !d.isCurrent() {
+			add(transport, "an unknown transport no longer means udp; set transport to knet")
+		}
+	}
+	if s := d.last("totem.ip_version"); s.Line != 0 && !slices.Contains(ipVersions, s.Value) && !d.isCurrent() {
+		add(s, "an unknown ip_version no longer means ipv4; use ipv4, ipv6, ipv4-6 or ipv6-4")
 	}
 	if s := d.last("totem.crypto_cipher"); s.Value == "3des" {
 		add(s, "the cipher 3des no longer exists; use aes256")
@@ -66,6 +74,8 @@ func (d *document) legacy() (list []obstacle) {
 	}
 	return list
 }
+
+var ipVersions = []string{"ipv4", "ipv6", "ipv4-6", "ipv6-4"}
 
 var oldProviders = []string{"quorum_cman", "corosync_quorum_ykd", "corosync_ykd"}
 

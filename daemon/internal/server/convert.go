@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confconvert"
+	"github.com/corosync-go/corosync/daemon/internal/conflint"
 )
 
 // Convert prints the file at path in a form that this daemon accepts, and returns the exit code. nodes are the operands of
@@ -24,6 +25,9 @@ func Convert(path string, nodes []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		_, _ = fmt.Fprintln(stderr, "corosync --convert:", err)
 		return exitMainConfig
+	}
+	for _, p := range conflint.Check("output", text, nil) {
+		_, _ = fmt.Fprintln(stderr, p)
 	}
 	if len(notes) == 0 {
 		_, _ = fmt.Fprintln(stderr, path, "needs no conversion.")
