@@ -29,6 +29,7 @@ systemctl daemon-reload`)
 		"read a key in a home directory":   "cat /root/authkey",
 		"run a JIT compiler":               "python3 -c 'import mmap; mmap.mmap(-1, 4096, prot=7)'",
 		"survive an unlisted system call":  "LC_ALL=C chroot / true 2>&1 | grep 'Function not implemented'",
+		"replace the configuration":        "cd /etc/corosync && touch probe.next && mv probe.next probe && rm probe",
 		"protect /etc and /root":           "! touch /etc/probe && ! touch /root/probe",
 	} {
 		s.run("cat >/srv/probe <<'END'\n" + probe + "\nEND")
