@@ -37,6 +37,8 @@ type Config struct {
 	Path string `handover:"Path"` // of corosync.conf
 	// Interfaces names the readers of the configuration, see Combine; "" is that of corosync.conf.
 	Interfaces string `handover:"Interfaces"`
+	// Text is the file as of the last start or reload; empty if it is not known.
+	Text []byte `handover:"Text,optional"`
 
 	Totem   Totem          `handover:"Totem"`
 	Crypto  Crypto         `handover:"Crypto"`

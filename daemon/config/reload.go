@@ -139,6 +139,7 @@ func (c *Candidate) plan(live *icmap.Map, old *Config, log logsys.Logger) (*relo
 func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Config, error) {
 	next := *old
 	next.env, next.origin, next.Warnings = c.env, c.origin, nil
+	next.Text = c.env.files[old.Path].data
 	next.Links = [MaxLinks]Link{}
 	if old.Totem.Transport != Knet {
 		// Link 0 of udp and udpu is static but for its members.

@@ -68,6 +68,9 @@ const (
 var Schema = []Key{
 	{Name: "totem.version", Type: u32, Reload: Fixed, Range: "2..2",
 		Help: `Version of the file format. It is required.`},
+	{Name: "totem.config_revision", Type: str, Help: `
+		Identifies the last change made with corosyncctl(8). The daemon writes it; leave it as it is when you edit the
+		file. A node that returns with an older revision fetches the file from a peer. Upstream ignores the key.`},
 	{Name: "totem.config_version", Type: u64, Default: "0", Help: `
 		Revision number of this file. When a node first joins others and one of them has a higher number, the node exits
 		instead of running with a stale configuration. 0 disables the check on this node. Increment it with every change

@@ -127,12 +127,13 @@ func (k *crypt) box(n *host) *envelope.Box {
 	return k.active
 }
 
-// noteAhead records that a host already uses the prepared encryption. Its links then take their packet sizes from it.
-func (h *Handle) noteAhead(n *host) {
-	if n.ahead {
+// noteAhead records whether a host uses the prepared encryption. Its links take their packet sizes from that. A host
+// goes back if the cluster has decided against the change.
+func (h *Handle) noteAhead(n *host, ahead bool) {
+	if n.ahead == ahead {
 		return
 	}
-	n.ahead = true
+	n.ahead = ahead
 	for _, l := range n.links {
 		if l != nil {
 			l.configure()

@@ -139,8 +139,8 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		h.reject(n, p, from)
 		return errAddress
 	}
-	if next {
-		h.noteAhead(n)
+	if next || t == packet.Ping && h.crypt.phase == prepared {
+		h.noteAhead(n, next)
 	}
 	size := uint64(len(p))
 	switch t {
@@ -227,7 +227,7 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 		return nil
 	}
 	if next {
-		h.noteAhead(n)
+		h.noteAhead(n, true)
 	}
 	if !l.live.Up() && !n.reachable() {
 		switch {

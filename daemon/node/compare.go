@@ -11,9 +11,11 @@ func (n *Node) readConfig(done func(*config.Candidate)) error {
 	path := n.config.Path
 	var candidate *config.Candidate
 	n.reloads++
-	n.env.Offload(func() { candidate = config.Prepare(reader.Read, path, n.env.Files) }, func() {
-		n.reloads--
-		done(candidate)
+	n.betweenTransactions(func() {
+		n.env.Offload(func() { candidate = config.Prepare(reader.Read, path, n.env.Files) }, func() {
+			n.reloads--
+			done(candidate)
+		})
 	})
 	return nil
 }

@@ -159,9 +159,7 @@ func (n *Node) inspect() {
 
 func (n *Node) multicaster(function uint16) func([]byte) bool {
 	return func(body []byte) bool {
-		header := make([]byte, ipcmsg.RequestHeaderSize)
-		binary.NativeEndian.PutUint32(header, serviceDiagnosis<<16|uint32(function))
-		binary.NativeEndian.PutUint32(header[8:], uint32(len(header)+len(body)))
+		header := serviceHeader(serviceDiagnosis<<16|uint32(function), body)
 		return n.driver.Multicast(service.GroupExec, totem.Agreed, [][]byte{header, body}) == nil
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/engine/votequorum"
 	"github.com/corosync-go/corosync/daemon/engine/wd"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confsync"
 	"github.com/corosync-go/corosync/daemon/internal/egress"
 	"github.com/corosync-go/corosync/daemon/ipcserver"
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -90,6 +91,8 @@ type Env struct {
 
 	// Diagnosis, optional, enables the incident history.
 	Diagnosis *Diagnosis
+	// ConfigSync, optional, enables configuration transactions.
+	ConfigSync *ConfigSync
 
 	// OnReady, optional, is called when clients are admitted for the first time.
 	OnReady func()
@@ -144,6 +147,8 @@ type Node struct {
 	votes     *votequorum.Engine // nil unless it is the provider
 	groups    *cpg.Engine        // nil until it is loaded
 	diagnosis diagnosis
+
+	configSync *confsync.Sync // nil without Env.ConfigSync
 
 	dumpWaiters []func() // see DelayResponse
 
@@ -285,6 +290,9 @@ type ringHandler struct{ n *Node }
 func (h ringHandler) Deliver(group string, from totem.NodeID, msg []byte, foreign bool) {
 	h.n.delivered++
 	h.n.diagnosis.deliver(group, from, msg, foreign)
+	if group == service.GroupExec && h.n.isConfigSync(msg, foreign) {
+		h.n.configSync.Deliver(from, msg[ipcmsg.RequestHeaderSize:])
+	}
 	h.n.router.Deliver(group, from, msg, foreign)
 }
 
@@ -294,6 +302,9 @@ func (h ringHandler) Told(from totem.NodeID, msg []byte, foreign bool) {
 
 func (h ringHandler) Confchg(c *totem.Configuration) {
 	h.n.diagnoseConfchg(c)
+	if h.n.configSync != nil {
+		h.n.configSync.Confchg(c)
+	}
 	h.n.router.Confchg(c)
 }
 
@@ -340,6 +351,7 @@ func (n *Node) watch() {
 	n.watchSchedule()
 	n.watchFormation()
 	n.driver.FollowLog()
+	n.startConfigSync()
 }
 
 func (n *Node) loadEngines() error {
@@ -480,7 +492,11 @@ func (n *Node) apply(next *config.Config) error {
 			log.Infof("Configuring link %d", i)
 		}
 	}
-	var err error
+	return n.tune(next)
+}
+
+// tune gives new settings to the transport and the ring protocol.
+func (n *Node) tune(next *config.Config) (err error) {
 	n.stats.Rearrange(stats.PrefixKnet, func() {
 		n.stats.Rearrange(prefixLinks, func() { err = n.driver.Apply(settings(next)) })
 	})

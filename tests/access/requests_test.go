@@ -35,7 +35,7 @@ var requests3x = map[string]string{
 	"quorum": "+quorate +track_start +track_stop +type +model_type",
 	"votequorum": "+info -set_expected -set_votes +track_start +track_stop -register -unregister -update -poll -master_wins " +
 		"-set_extra_info +extra_info",
-	ipcmsg.IPCNameView: "+ask +incidents -absences -fence_result",
+	ipcmsg.IPCNameView: "+ask +incidents -absences -fence_result -config",
 }
 
 var requests1x = map[int]string{

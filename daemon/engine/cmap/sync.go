@@ -3,6 +3,7 @@ package cmap
 import (
 	"encoding/binary"
 	"fmt"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -50,12 +51,30 @@ func (e *Engine) SyncActivate() {
 	case c.own == 0:
 		log.Debugf("My config version is 0 -> no action")
 	case c.own != c.highest:
-		log.Errorf("Received config version (%d) is different than my config version (%d)! Exiting", c.highest, c.own)
-		if h, ok := e.api.Host().(interface{ ConfigIsStale() }); ok {
-			h.ConfigIsStale()
+		highest := c.highest
+		if h, ok := e.api.Host().(interface{ CatchesUp() bool }); ok && h.CatchesUp() {
+			e.api.After(catchUpTime, func() { e.exitIfOlder(highest) })
+		} else {
+			e.exitStale(c.own, highest)
 		}
-		e.api.Host().Shutdown(fmt.Sprintf("config version %d is older than %d", c.own, c.highest))
 	}
+}
+
+// catchUpTime is how long a node that fetches its configuration from its peers may run with an older version.
+const catchUpTime = 10 * time.Second
+
+func (e *Engine) exitIfOlder(highest uint64) {
+	if own, _ := e.api.DB().GetUint64(keyConfigVersion); own != 0 && own < highest {
+		e.exitStale(own, highest)
+	}
+}
+
+func (e *Engine) exitStale(own, highest uint64) {
+	e.api.Log().Errorf("Received config version (%d) is different than my config version (%d)! Exiting", highest, own)
+	if h, ok := e.api.Host().(interface{ ConfigIsStale() }); ok {
+		h.ConfigIsStale()
+	}
+	e.api.Host().Shutdown(fmt.Sprintf("config version %d is older than %d", own, highest))
 }
 
 // SyncAbort keeps what was heard: the next SyncInit starts over.

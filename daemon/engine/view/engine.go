@@ -95,6 +95,7 @@ func (e *Engine) Lib() []service.LibFunc {
 	return []service.LibFunc{
 		ipcmsg.ViewReqAsk: {ReadOnly: true, Call: e.libAsk}, ipcmsg.ViewReqIncidents: {ReadOnly: true, Call: e.libIncidents},
 		ipcmsg.ViewReqAbsences: {Call: e.libAbsences}, ipcmsg.ViewReqFenceResult: {Call: e.libFenceResult},
+		ipcmsg.ViewReqConfig: {Call: e.libConfig},
 	}
 }
 

@@ -155,7 +155,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 				PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },
 			}).Update,
 		},
-		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{},
+		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{}, ConfigSync: s.configSync(),
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
 		DumpBlackbox:    func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
 		DumpingBlackbox: s.dumps.busy.Load,

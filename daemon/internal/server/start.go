@@ -110,7 +110,7 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 	}
 	cfg.System.StateDir = state
 	// A reload happens in another directory.
-	cfg.Path, cfg.Interfaces = s.Path, interfaces
+	cfg.Path, cfg.Interfaces, cfg.Text = s.Path, interfaces, file.text
 	if !filepath.IsAbs(cfg.Path) && dir != "" {
 		cfg.Path = filepath.Join(dir, cfg.Path)
 	}

@@ -92,6 +92,7 @@ type Driver struct {
 	will        will
 	departure   wire.Departure
 	onDeparture func(totem.NodeID, wire.Departure)
+	onDirect    func(from totem.NodeID, msg []byte, foreign bool)
 	tokenSent   func()
 	awaiting    []awaiting // the oldest first
 	stopped     bool
@@ -328,8 +329,8 @@ func (d *Driver) output(o *srp.Output) {
 		d.awaiting = d.awaiting[:0]
 		d.pg.Configuration(o.Configuration)
 		d.handler.Confchg(o.Configuration)
-	case srp.Direct:
-		d.handler.Told(o.From, o.Frame, o.Foreign)
+	case srp.Direct, srp.DirectOutside:
+		d.direct(o)
 	case srp.Remaining:
 		d.handler.Remaining(o.Nodes)
 	case srp.Unheard:

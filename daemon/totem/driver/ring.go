@@ -24,7 +24,24 @@ func (d *Driver) Multicast(group string, g totem.Guarantee, parts [][]byte) erro
 // Tell sends a message to one member. It is not ordered with others, and may be lost. False: it is too long for a frame,
 // or this node has no ring.
 func (d *Driver) Tell(to totem.NodeID, msg []byte) bool {
-	if len(msg) > d.cfg.SRP.NetMTU || d.stopped || d.machine.State() != srp.Operational {
+	return d.machine.State() == srp.Operational && d.SendDirect(to, msg)
+}
+
+// OnDirect sets a function that receives all direct messages, including those of nodes outside the ring.
+func (d *Driver) OnDirect(fn func(from totem.NodeID, msg []byte, foreign bool)) { d.onDirect = fn }
+
+func (d *Driver) direct(o *srp.Output) {
+	if d.onDirect != nil {
+		d.onDirect(o.From, o.Frame, o.Foreign)
+	}
+	if o.Kind == srp.Direct {
+		d.handler.Told(o.From, o.Frame, o.Foreign)
+	}
+}
+
+// SendDirect is Tell for any listed node, with or without a ring.
+func (d *Driver) SendDirect(to totem.NodeID, msg []byte) bool {
+	if len(msg) > d.cfg.SRP.NetMTU || d.stopped {
 		return false
 	}
 	c := wire.NoRing(d.cfg.SRP.NodeID)

@@ -147,6 +147,8 @@ const (
 	Departure
 	// Echo: have the transport probe node To, with a full datagram if On, and pass N to [Machine.Echoed] if it replies.
 	Echo
+	// DirectOutside is Direct from a node that is not a member.
+	DirectOutside
 )
 
 // Output is something that the caller does. It does all of them in order, right after the input that caused them.

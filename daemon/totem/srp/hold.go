@@ -69,9 +69,11 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 			return
 		}
 		if msg, ok := wire.ParseDirect(frame, wire.HoldCancelLen, c.Foreign); ok {
+			kind := DirectOutside
 			if m.members.memb.has(c.NodeID) {
-				m.emit(Output{Kind: Direct, From: c.NodeID, Frame: msg, Foreign: c.Foreign})
+				kind = Direct
 			}
+			m.emit(Output{Kind: kind, From: c.NodeID, Frame: msg, Foreign: c.Foreign})
 			return
 		}
 		m.detector.Heartbeat(m.now, c.NodeID)

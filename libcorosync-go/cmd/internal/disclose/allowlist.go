@@ -30,6 +30,7 @@ var allowlist = []struct {
 }{
 	{secret, `totem`, `key`},
 	{word, `totem`, `cluster_name cluster_uuid keyfile`},
+	{word, `totem`, `config_revision`},
 	{scalar, `totem`, `version config_version transport ip_version ip_dscp link_mode crypto_(cipher|hash|model|type) secauth
 		token token_(coefficient|warning|retransmit|retransmits_before_loss_const) hold join send_join consensus merge
 		silence_timeout quarantine (fail_recv|seqno_unchanged|miss_count)_const heartbeat_failures_allowed max_network_delay

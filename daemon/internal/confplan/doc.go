@@ -1,0 +1,5 @@
+// Package confplan decides what a new corosync.conf would do to one node: whether a reload and a start accept it, and
+// which risks it has for quorum, members and encryption.
+//
+// [Machine.Read] blocks, and runs off the event loop. [Assess] runs on it.
+package confplan

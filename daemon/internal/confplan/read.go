@@ -1,0 +1,85 @@
+package confplan
+
+import (
+	"net/netip"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confedit"
+	"github.com/corosync-go/corosync/daemon/internal/conflint"
+)
+
+// Machine is where a file is to run.
+type Machine struct {
+	Env  config.Env
+	Path string
+	// Reader parses the file.
+	Reader config.ReadFunc
+	// CheckStart, optional, returns the health findings of a valid configuration, or the error of a start.
+	CheckStart func(*config.Config, *icmap.Map) (findings []string, err error)
+}
+
+// File is a text as this machine reads it.
+type File struct {
+	Candidate *config.Candidate
+	// AtStart is what a start would run with. It may be nil if StartErr is set.
+	AtStart  *config.Config
+	StartErr error
+
+	lint     []conflint.Problem
+	findings []string
+	local    []netip.Addr
+}
+
+// KeyFile returns the key file that a text names, or "" if the text contains the key.
+func KeyFile(text []byte) string {
+	if path, ok := confedit.Get(text, "totem.keyfile"); ok {
+		return path
+	}
+	if _, ok := confedit.Get(text, "totem.key"); ok {
+		return ""
+	}
+	return config.DefaultKeyfile
+}
+
+func (m Machine) with(text, key []byte) config.Env {
+	files := map[string][]byte{m.Path: text}
+	if key != nil {
+		files[KeyFile(text)] = key
+	}
+	return config.WithFiles(m.Env, files)
+}
+
+// Prepare reads a text for a reload. key, if not nil, replaces the content of the key file.
+func (m Machine) Prepare(text, key []byte) *config.Candidate {
+	return config.Prepare(m.Reader, m.Path, m.with(text, key))
+}
+
+// Read is Prepare with the checks of corosync -t.
+func (m Machine) Read(text, key []byte) *File {
+	f := &File{Candidate: m.Prepare(text, key)}
+	f.StartErr = m.start(f, m.with(text, key))
+	f.lint = conflint.Check(m.Path, text, f.AtStart)
+	f.local, _ = m.Env.InterfaceAddrs() // without them, the trial finds a wrong address
+	return f
+}
+
+func (m Machine) start(f *File, env config.Env) error {
+	keys := icmap.New()
+	origin, err := m.Reader(m.Path, env, keys)
+	if err != nil {
+		return err
+	}
+	if _, _, err = config.ReadLogging(keys); err != nil {
+		return err
+	}
+	c, err := config.Read(keys, env, origin)
+	if err != nil {
+		return err
+	}
+	f.AtStart, c.Path = c, m.Path
+	if err = c.Validate(keys); err == nil && m.CheckStart != nil {
+		f.findings, err = m.CheckStart(c, keys)
+	}
+	return err
+}

@@ -1,0 +1,61 @@
+package confplan
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+)
+
+func (a *assessor) votes(keys *icmap.Map) {
+	if a.Before, a.After = a.daemon.Votes(nil), a.daemon.Votes(keys); a.Before == nil {
+		return
+	}
+	before, after := a.tolerance(a.running, a.Before), a.tolerance(a.Next, a.After)
+	switch {
+	case !a.Before.Quorate: // a risk of every transaction
+	case !a.After.Quorate:
+		a.risk(confapi.RiskQuorum, "the cluster would lose quorum: %d expected votes need a quorum of %d, and the members have %d",
+			a.After.Expected, a.After.Quorum, a.After.Present)
+	case after < before:
+		a.risk(confapi.RiskVotes, "with these votes, the number of members that may fail without loss of quorum falls from %d to %d", before, after)
+	}
+	if surplus := expectedSurplus(a.Next, keys); surplus != 0 && surplus != expectedSurplus(a.running, a.daemon.Keys()) {
+		expected, _ := keys.GetUint32("quorum.expected_votes")
+		a.risk(confapi.RiskVotes, "quorum.expected_votes is %d, but the votes in the file add up to %d", expected, int64(expected)-surplus)
+	}
+}
+
+// tolerance returns how many members can fail, whichever they are, before quorum is lost.
+func (a *assessor) tolerance(c *config.Config, v *confapi.Votes) (failures int) {
+	var votes []uint32
+	for i := range c.Nodes {
+		if a.isMember(c.Nodes[i].NodeID) {
+			votes = append(votes, c.Nodes[i].Votes)
+		}
+	}
+	slices.Sort(votes)
+	spare := int64(v.Present) - int64(v.Quorum)
+	for _, n := range slices.Backward(votes) {
+		if spare -= int64(n); spare < 0 {
+			break
+		}
+		failures++
+	}
+	return failures
+}
+
+// expectedSurplus returns by how much an explicit expected_votes exceeds the configured votes.
+func expectedSurplus(c *config.Config, keys *icmap.Map) int64 {
+	expected, _ := keys.GetUint32("quorum.expected_votes")
+	if expected == 0 {
+		return 0
+	}
+	device, _ := keys.GetUint32("quorum.device.votes")
+	surplus := int64(expected) - int64(device)
+	for i := range c.Nodes {
+		surplus -= int64(c.Nodes[i].Votes)
+	}
+	return surplus
+}

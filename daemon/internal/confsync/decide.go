@@ -1,0 +1,182 @@
+package confsync
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// maxFindings bounds each list of a response, which has to fit into one IPC message.
+const maxFindings = 64
+
+type reports = map[totem.NodeID]*report
+
+// decide turns the members' checks into a plan, and lets the transaction continue if the request accepts its risks.
+func (s *Sync) decide(t *transaction, checks reports) {
+	if t.coordinator != s.self {
+		s.report(t, report{})
+		return
+	}
+	response := s.verdict(t, checks)
+	if s.requested(s.self, t.id) {
+		s.client.response = response
+	}
+	if response.Outcome != "" || t.Op == confapi.OpRetire {
+		s.report(t, report{Abort: response.Outcome})
+		return
+	}
+	d := decision{Key: checks[s.self].Check.Key}
+	for _, r := range checks {
+		d.Number = max(d.Number, r.Check.Promised+1, r.Check.Newest.Number+1)
+		d.ConfigVersion = max(d.ConfigVersion, r.Check.ConfigVersion)
+	}
+	if t.Op != confapi.OpRotate {
+		s.report(t, report{Decision: d})
+		return
+	}
+	s.write(func() error { return d.sealNewKey(checks) }, func(err error) {
+		if err != nil {
+			s.abort(t, confapi.Refused, fmt.Sprintf("cannot encrypt the new key: %v", err))
+		} else {
+			s.report(t, report{Decision: d})
+		}
+	})
+}
+
+// verdict returns a response whose outcome is empty if the transaction continues.
+func (s *Sync) verdict(t *transaction, checks reports) confapi.Response {
+	if len(s.errorsOf(t, checks)) == 0 && t.Op != confapi.OpRetire {
+		for _, id := range t.members {
+			if checks[id].Check.Revision.After(s.newest()) && s.behind() == "" {
+				return failure(confapi.Busy, "%s has a newer configuration, which this node is about to fetch", s.name(id))
+			}
+		}
+		s.compareFiles(t, checks)
+		s.compareKeys(t, checks)
+	}
+	r := confapi.Response{Errors: s.errorsOf(t, checks), Plan: s.plan(t, checks)}
+	switch {
+	case len(r.Errors) > 0:
+		r.Outcome = confapi.Refused
+	case t.Op == confapi.OpChange && s.unchanged(t, checks):
+		r.Outcome, r.Plan.Risks = confapi.Unchanged, nil
+	case !t.Force && slices.ContainsFunc(r.Plan.Risks, func(f confapi.Finding) bool { return !slices.Contains(t.Accept, f.Kind) }):
+		r.Outcome = confapi.NeedsForce
+	case t.DryRun:
+		r.Outcome = confapi.Done
+	case len(r.Plan.Dropped) > 0:
+		r.Outcome = confapi.Refused
+		r.Errors = []confapi.Finding{{Text: fmt.Sprintf("%s is still a member; run 'corosyncctl remove' on another node", s.name(totem.NodeID(r.Plan.Dropped[0])))}}
+	}
+	r.Plan.Risks = truncate(r.Plan.Risks)
+	return r
+}
+
+func (s *Sync) plan(t *transaction, checks reports) *confapi.Plan {
+	plan := checks[s.self].Check.Plan
+	plan.Risks = s.merge(t, checks, func(r *report) []confapi.Finding { return r.Check.Plan.Risks })
+	plan.Warnings = truncate(s.merge(t, checks, func(r *report) []confapi.Finding { return r.Check.Plan.Warnings }))
+	plan.Restart = nil
+	for _, r := range checks {
+		plan.Restart = append(plan.Restart, r.Check.Plan.Restart...)
+	}
+	slices.Sort(plan.Restart)
+	plan.Restart = slices.Compact(plan.Restart)
+	if !s.env.Quorate() {
+		const text = "this partition has no quorum, so other nodes may be running with another configuration; make sure that they are off"
+		plan.Risks = slices.Insert(plan.Risks, 0, confapi.Finding{Kind: confapi.RiskQuorum, Text: text})
+	}
+	return &plan
+}
+
+func (r *report) overwrites(text string) {
+	r.Check.Plan.Risks = append(r.Check.Plan.Risks, confapi.Finding{Kind: confapi.RiskOverwrite, Text: text})
+}
+
+// compareFiles finds the members whose file the administrator has not seen.
+func (s *Sync) compareFiles(t *transaction, checks reports) {
+	const advice = "; to use that file, run 'corosyncctl config apply' with it there; --force moves it to that node's history"
+	seen := []string{t.Base, conffiles.Digest(t.Text)}
+	for _, r := range checks {
+		switch c := &r.Check; {
+		case c.OnDisk != c.Running && !slices.Contains(seen, c.OnDisk):
+			r.overwrites("corosync.conf has been edited since it was loaded" + advice)
+		case s.running().revision.After(c.Newest): // the member has only missed a transaction
+		case !slices.Contains(seen, c.Running):
+			r.overwrites("corosync.conf differs from the file of " + s.name(s.self) + advice)
+		}
+	}
+}
+
+// compareKeys finds key files that were replaced by other means.
+func (s *Sync) compareKeys(t *transaction, checks reports) {
+	inUse := fingerprint(s.env.Config().Crypto.Key)
+	agree := !slices.ContainsFunc(t.members, func(id totem.NodeID) bool { return checks[id].Check.Key != checks[s.self].Check.Key })
+	for _, r := range checks {
+		switch {
+		case r.Check.Key == inUse || r.Check.Key == "":
+		case t.Op == confapi.OpRotate:
+			r.overwrites("the key file has another key than the one in use, and would be replaced")
+		case agree:
+			r.Check.Plan.Warnings = append(r.Check.Plan.Warnings, confapi.Finding{Text: "the change also activates a new key, which all members have"})
+		default:
+			r.Errors = append(r.Errors, "the key file has a key that is not in use, and that other members lack; restore it, or run 'corosyncctl key rotate --force'")
+		}
+	}
+}
+
+// unchanged reports whether the members have the file, and no absent node can have a revision that would replace it.
+func (s *Sync) unchanged(t *transaction, checks reports) bool {
+	digest, key, revision := conffiles.Digest(t.Text), fingerprint(s.env.Config().Crypto.Key), s.running().revision
+	complete := len(t.members) >= len(s.env.Config().Nodes)
+	for _, r := range checks {
+		c := &r.Check
+		if c.Running != digest || c.OnDisk != digest || c.Key != key || c.Revision != revision || !complete && c.Promised > revision.Number {
+			return false
+		}
+	}
+	return s.env.Quorate()
+}
+
+func (s *Sync) errorsOf(t *transaction, all reports) []confapi.Finding {
+	return truncate(s.merge(t, all, func(r *report) (list []confapi.Finding) {
+		for _, text := range r.Errors {
+			list = append(list, confapi.Finding{Text: text})
+		}
+		return list
+	}))
+}
+
+// merge lists each finding once, with the members that have reported it unless all have.
+func (s *Sync) merge(t *transaction, all reports, of func(*report) []confapi.Finding) (merged []confapi.Finding) {
+	index := map[string]int{}
+	for _, id := range t.members {
+		if all[id] == nil {
+			continue
+		}
+		for _, f := range of(all[id]) {
+			i, known := index[f.Text]
+			if !known {
+				i, index[f.Text] = len(merged), len(merged)
+				merged = append(merged, confapi.Finding{Kind: f.Kind, Text: f.Text})
+			}
+			merged[i].Nodes = append(merged[i].Nodes, s.name(id))
+		}
+	}
+	for i := range merged {
+		if merged[i].Nodes = slices.Compact(merged[i].Nodes); len(merged[i].Nodes) == len(t.members) {
+			merged[i].Nodes = nil
+		}
+	}
+	return merged
+}
+
+func truncate(list []confapi.Finding) []confapi.Finding {
+	if len(list) <= maxFindings {
+		return list
+	}
+	return append(list[:maxFindings], confapi.Finding{Text: fmt.Sprintf("and %d more", len(list)-maxFindings)})
+}

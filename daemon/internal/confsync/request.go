@@ -1,0 +1,138 @@
+package confsync
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+const (
+	maxSummary = 300
+	// stampBytes is what a revision and a longer config_version can add to a file.
+	stampBytes = 1 << 10
+)
+
+// client is the local request whose proposal has been sent.
+type client struct {
+	id       uint32
+	response confapi.Response
+	respond  func(confapi.Response)
+}
+
+func failure(outcome confapi.Outcome, format string, args ...any) confapi.Response {
+	return confapi.Response{Outcome: outcome, Errors: []confapi.Finding{{Text: fmt.Sprintf(format, args...)}}}
+}
+
+// Request serves a confapi.Request of root. It calls reply once, with a confapi.Response.
+func (s *Sync) Request(body []byte, reply func([]byte)) {
+	respond := func(r confapi.Response) { reply(encode(r)) }
+	var req confapi.Request
+	if err := json.Unmarshal(body, &req); err != nil {
+		respond(failure(confapi.Refused, "malformed request: %v", err))
+		return
+	}
+	switch req.Op {
+	case confapi.OpState, confapi.OpKey:
+		s.state(req.Op == confapi.OpKey, respond)
+	case confapi.OpHistory:
+		s.history(req.Entry, respond)
+	case confapi.OpChange, confapi.OpRotate, confapi.OpRetire:
+		s.propose(&req, respond)
+	default:
+		respond(failure(confapi.Refused, "the daemon does not know the operation %q; upgrade it", req.Op))
+	}
+}
+
+func (s *Sync) state(withKey bool, respond func(confapi.Response)) {
+	store := s.store()
+	var enabled bool
+	var obstacle error
+	s.env.Offload(func() { enabled, obstacle = store.Enabled(), store.Obstacle() }, func() {
+		s.enabled = enabled
+		c, f := s.env.Config(), s.running()
+		state := &confapi.State{
+			NodeID: c.NodeID, Path: c.Path, KeyPath: f.keyFile, Digest: f.digest, Revision: f.revision.Number,
+			Quorate: s.env.Quorate(), Enabled: enabled, Behind: s.behind(),
+		}
+		if len(f.text) <= confapi.MaxText {
+			state.Text = f.text
+		}
+		if err := cmp.Or(s.obstacle(), obstacle); err != nil {
+			state.Obstacle = err.Error()
+		}
+		for i := range c.Nodes {
+			n := &c.Nodes[i]
+			state.Nodes = append(state.Nodes, confapi.Node{ID: n.NodeID, Name: n.Name, Votes: n.Votes, Member: s.isMember(totem.NodeID(n.NodeID))})
+		}
+		response := confapi.Response{Outcome: confapi.Done, State: state}
+		if withKey {
+			response.Key = c.Crypto.Key
+		}
+		respond(response)
+	})
+}
+
+func (s *Sync) isMember(id totem.NodeID) bool { return slices.Contains(s.env.Members(), id) }
+
+func (s *Sync) history(id string, respond func(confapi.Response)) {
+	store, text, now := s.store(), s.running().text, s.env.Wall()
+	var entries []confapi.Entry
+	var err error
+	s.env.Offload(func() { entries, err = store.History(text, now, id) }, func() {
+		entries = slices.DeleteFunc(entries, func(e confapi.Entry) bool { return id != "" && e.ID != id })
+		switch {
+		case err != nil:
+			respond(failure(confapi.Refused, "cannot read the history: %v", err))
+		case len(entries) == 0:
+			respond(failure(confapi.Refused, "the history of this node has no entry %q; see 'corosyncctl config history'", id))
+		case id != "" && entries[0].Text == nil:
+			respond(failure(confapi.Refused, "cannot read entry %s: %s", id, entries[0].Summary))
+		case len(entries[0].Text) > confapi.MaxText:
+			respond(failure(confapi.Refused, "%v", errTooLarge))
+		default:
+			respond(confapi.Response{Outcome: confapi.Done, History: entries})
+		}
+	})
+}
+
+func (s *Sync) propose(req *confapi.Request, respond func(confapi.Response)) {
+	f := s.running()
+	if req.Op == confapi.OpRotate {
+		req.Base, req.Text = f.digest, f.text
+	}
+	switch err := s.obstacle(); {
+	case err != nil:
+		respond(failure(confapi.Refused, "%v", err))
+	case len(req.Text) > confapi.MaxText-stampBytes:
+		respond(failure(confapi.Refused, "%v", errTooLarge))
+	case req.Op == confapi.OpRotate && f.keyFile == "":
+		respond(failure(confapi.Refused, "the key is in corosync.conf (totem.key); first put a key file on every node, and unset totem.key"))
+	case req.Op == confapi.OpRetire && !s.isMember(totem.NodeID(req.Node)):
+		respond(confapi.Response{Outcome: confapi.Unchanged})
+	case s.client != nil:
+		respond(s.busyWith(s.self))
+	case s.txn != nil:
+		respond(s.busyWith(s.txn.coordinator))
+	default:
+		req.Summary = strings.ToValidUTF8(req.Summary[:min(len(req.Summary), maxSummary)], "")
+		s.client = &client{id: s.env.Random(), respond: respond}
+		s.multicast(&ordered{ID: s.client.id, Proposal: &proposal{*req, s.env.Wall()}})
+	}
+}
+
+func (s *Sync) busyWith(coordinator totem.NodeID) confapi.Response {
+	return failure(confapi.Busy, "another change is in progress, requested on %s", s.name(coordinator))
+}
+
+// answer completes the local request.
+func (s *Sync) answer(r confapi.Response) {
+	c := s.client
+	s.client = nil
+	r.Plan, r.Errors = c.response.Plan, append(c.response.Errors, r.Errors...)
+	c.respond(r)
+}

@@ -1,0 +1,224 @@
+package confsync
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
+	"github.com/corosync-go/corosync/daemon/internal/confplan"
+	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// Daemon is the running node.
+type Daemon interface {
+	confplan.Daemon
+	Ring() totem.RingID
+	Quorate() bool
+	// Multicast queues an ordered message; false if the queue is full. Unicast may lose its message.
+	Multicast(body []byte) bool
+	Unicast(to totem.NodeID, body []byte)
+	// AwaitToken calls fn after the next visit of the token.
+	AwaitToken(fn func())
+
+	// Tune gives settings to Totem and the transport, which only prepares other encryption. CryptoPhase continues
+	// from there. Neither may be called while a message is being delivered.
+	Tune(*config.Config) error
+	CryptoPhase(phase int) error
+	// Commit makes a candidate the running configuration, apart from what Tune does. together says that all members
+	// do so at this point of the total order.
+	Commit(c *config.Candidate, together bool) error
+	// Occupied reports whether a reload or the shutdown is in progress.
+	Occupied() bool
+
+	// CanStop returns why Stop would harm a client.
+	CanStop() error
+	Stop()
+}
+
+// Env is what a [Sync] needs.
+type Env struct {
+	Daemon
+	Turns   clock.Turns
+	Offload func(work, then func())
+	Log     logsys.Logger
+	Disk    conffiles.Disk
+	Machine confplan.Machine
+	// Foreign is set if the daemon reads another format than corosync.conf.
+	Foreign bool
+	Random  func() uint32
+	Wall    func() time.Time
+}
+
+// Sync is the part of one node.
+type Sync struct {
+	env  Env
+	self totem.NodeID
+
+	file       runningFile
+	record     conffiles.Record
+	recordErr  error
+	latest     confapi.Entry // the author and summary of record.Installed
+	enabled    bool          // as of the last look at the disk
+	loading    bool
+	installing bool // a committed transaction is not on the disk yet
+	retired    bool
+
+	jobs      []func() // writes; the first is running
+	outbox    [][]byte // ordered messages for which the queue had no capacity
+	client    *client
+	txn       *transaction
+	postponed []func() // reloads
+
+	transport transportState
+	catchUp
+}
+
+// runningFile is what follows from the text of the running configuration.
+type runningFile struct {
+	of       *config.Config
+	text     []byte
+	revision conffiles.Revision
+	digest   string
+	keyFile  string
+}
+
+// New returns a Sync, which reads its record in the background.
+func New(env Env) *Sync {
+	s := &Sync{env: env, self: totem.NodeID(env.Config().NodeID), loading: true}
+	s.peers = map[totem.NodeID]*peer{}
+	s.alarm = env.Turns.NewAlarm(s.tick)
+	env.Turns.Next(s.load)
+	return s
+}
+
+func (s *Sync) running() *runningFile {
+	if c := s.env.Config(); s.file.of != c {
+		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text)}
+	}
+	return &s.file
+}
+
+func (s *Sync) store() conffiles.Store {
+	c := s.env.Config()
+	return conffiles.Store{Disk: s.env.Disk, Conf: c.Path, StateDir: c.System.StateDir, KeyFile: s.running().keyFile}
+}
+
+func (s *Sync) load() {
+	store, c := s.store(), s.env.Config()
+	text := c.Text
+	var (
+		record  conffiles.Record
+		err     error
+		latest  confapi.Entry
+		enabled bool
+	)
+	s.env.Offload(func() {
+		if len(text) == 0 { // after a live upgrade from a release that does not keep it
+			text, _ = store.Disk.ReadFile(store.Conf)
+		}
+		if record, err = store.Load(); record.Staged != record.Installed {
+			store.Discard()
+		}
+		enabled, latest = store.Enabled(), store.Latest()
+	}, func() {
+		c.Text, s.file.of = text, nil
+		s.record, s.recordErr, s.enabled, s.loading = record, err, enabled, false
+		if conffiles.RevisionOf(latest.Text) == record.Installed {
+			s.latest = confapi.Entry{Time: latest.Time, Author: latest.Author, Summary: latest.Summary}
+		}
+		s.recover()
+		s.tick()
+	})
+}
+
+// write runs work off the loop once all earlier writes have ended, and then calls done on the loop.
+func (s *Sync) write(work func() error, done func(error)) {
+	var err error
+	s.jobs = append(s.jobs, func() {
+		s.env.Offload(func() { err = work() }, func() {
+			if s.jobs = s.jobs[1:]; len(s.jobs) > 0 {
+				s.jobs[0]()
+			}
+			done(err)
+		})
+	})
+	if len(s.jobs) == 1 {
+		s.jobs[0]()
+	}
+}
+
+// obstacle returns why the running daemon takes part in no transaction. Store.Obstacle has the reasons on the disk.
+func (s *Sync) obstacle() error {
+	switch c := s.env.Config(); {
+	case s.env.Foreign:
+		return fmt.Errorf("the daemon reads %s, which is in the format of cluster.conf; %s", c.Path, manualWay)
+	case c.Crypto.Hash == "none":
+		return errors.New("the cluster's traffic is not authenticated, so anybody could send files; first set transport knet, crypto_cipher " +
+			"and crypto_hash, and distribute a key from corosync-keygen: " + manualWay)
+	case s.recordErr != nil:
+		return fmt.Errorf("%w; delete the file, and run 'corosync-cfgtool --replace' or restart the daemon", s.recordErr)
+	case len(s.running().text) > confapi.MaxText:
+		return errTooLarge
+	}
+	return nil
+}
+
+const manualWay = "edit the file on every node, and run 'corosync-cfgtool -R'"
+
+var errTooLarge = fmt.Errorf("the file is larger than the limit of %d KiB; %s", confapi.MaxText>>10, manualWay)
+
+// occupation returns what keeps this node from starting on new files, or "".
+func (s *Sync) occupation() string {
+	switch {
+	case s.adopting:
+		return "catching up with a newer configuration"
+	case s.loading || len(s.jobs) > 0:
+		return "waiting for its disk"
+	case s.env.Occupied():
+		return "reloading or shutting down"
+	}
+	return ""
+}
+
+func (s *Sync) idle() bool { return s.txn == nil && s.occupation() == "" }
+
+// newest returns the highest revision that this node has had.
+func (s *Sync) newest() conffiles.Revision {
+	if r := s.running().revision; r.After(s.record.Installed) {
+		return r
+	}
+	return s.record.Installed
+}
+
+func (s *Sync) name(id totem.NodeID) string { return confplan.Name(s.env.Config(), uint32(id)) }
+
+// Following reports whether this node fetches newer revisions from its peers.
+func (s *Sync) Following() bool { return s.enabled && s.obstacle() == nil }
+
+// Exclusive calls reload when no transaction is changing the files.
+func (s *Sync) Exclusive(reload func()) {
+	s.postponed = append(s.postponed, reload)
+	s.resumeReloads()
+}
+
+func (s *Sync) resumeReloads() {
+	for len(s.postponed) > 0 && s.txn == nil && !s.installing {
+		reload := s.postponed[0]
+		s.postponed = s.postponed[1:]
+		reload()
+	}
+}
+
+// Release prepares a live upgrade, and reports whether it can proceed. The successor reads all else from the disk.
+func (s *Sync) Release() bool {
+	if s.txn != nil || s.client != nil || s.adopting || len(s.jobs) > 0 || s.transport.due {
+		return false
+	}
+	s.dropAlternative() // the next tick restores it if the upgrade fails
+	return true
+}

@@ -1,0 +1,151 @@
+package node
+
+import (
+	"encoding/binary"
+	"fmt"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/engine/cfg"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
+	"github.com/corosync-go/corosync/daemon/internal/confplan"
+	"github.com/corosync-go/corosync/daemon/internal/confsync"
+	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// messageConfigSync is function 0 of service 35, which has no engine.
+const messageConfigSync = 35 << 16
+
+// ConfigSync is what configuration transactions need of the machine.
+type ConfigSync struct {
+	Disk conffiles.Disk
+	// CheckStart, optional, returns the health findings of a configuration, or the error of a start. It may block.
+	CheckStart func(*config.Config, *icmap.Map) (findings []string, err error)
+	// Stop, optional, has the service manager stop the daemon after the services that depend on it.
+	Stop func()
+}
+
+func (n *Node) startConfigSync() {
+	e := n.env.ConfigSync
+	reader, err := Reader(n.config.Interfaces)
+	if e == nil || err != nil {
+		return
+	}
+	wall := n.env.Wall
+	if wall == nil {
+		wall = time.Now
+	}
+	n.configSync = confsync.New(confsync.Env{
+		Daemon: syncHost{host{n}}, Turns: n.env.Turns, Offload: n.env.Offload, Log: n.env.Logs.Logger("CFG"), Disk: e.Disk,
+		Machine: confplan.Machine{Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart},
+		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: wall,
+	})
+	n.driver.OnDirect(func(from totem.NodeID, msg []byte, foreign bool) {
+		if n.isConfigSync(msg, foreign) {
+			n.configSync.Receive(from, msg[ipcmsg.RequestHeaderSize:])
+		}
+	})
+}
+
+func (n *Node) isConfigSync(msg []byte, foreign bool) bool {
+	return n.configSync != nil && len(msg) >= ipcmsg.RequestHeaderSize && ipcmsg.Order(foreign).Uint32(msg) == messageConfigSync
+}
+
+// serviceHeader returns the header of a service message.
+func serviceHeader(id uint32, body []byte) []byte {
+	header := make([]byte, ipcmsg.RequestHeaderSize)
+	binary.NativeEndian.PutUint32(header, id)
+	binary.NativeEndian.PutUint32(header[8:], uint32(len(header)+len(body)))
+	return header
+}
+
+// betweenTransactions calls fn when no transaction is changing the files.
+func (n *Node) betweenTransactions(fn func()) {
+	if n.configSync == nil {
+		fn()
+	} else {
+		n.configSync.Exclusive(fn)
+	}
+}
+
+// ConfigRequest serves the view service.
+func (h host) ConfigRequest(body []byte, reply func([]byte)) bool {
+	if h.configSync != nil {
+		h.configSync.Request(body, reply)
+	}
+	return h.configSync != nil
+}
+
+// CatchesUp serves the cmap service.
+func (h host) CatchesUp() bool { return h.configSync != nil && h.configSync.Following() }
+
+// syncHost implements confsync.Daemon.
+type syncHost struct{ host }
+
+func (h syncHost) Config() *config.Config      { return h.config }
+func (h syncHost) Keys() *icmap.Map            { return h.db }
+func (h syncHost) Members() []totem.NodeID     { return h.router.Members() }
+func (h syncHost) Ring() totem.RingID          { return h.router.Ring() }
+func (h syncHost) Quorate() bool               { return h.router.Quorum().Quorate }
+func (h syncHost) Occupied() bool              { return h.reloads > 0 || h.exiting }
+func (h syncHost) Tune(c *config.Config) error { return h.tune(c) }
+
+func (h syncHost) Votes(keys *icmap.Map) *confapi.Votes {
+	switch {
+	case h.votes == nil:
+		return nil
+	case keys == nil:
+		return new(confapi.Votes(h.votes.Tally()))
+	}
+	return new(confapi.Votes(h.votes.Forecast(keys)))
+}
+
+func (h syncHost) Multicast(body []byte) bool {
+	return h.driver.Multicast(service.GroupExec, totem.Agreed, [][]byte{serviceHeader(messageConfigSync, body), body}) == nil
+}
+
+func (h syncHost) Unicast(to totem.NodeID, body []byte) {
+	h.driver.SendDirect(to, append(serviceHeader(messageConfigSync, body), body...))
+}
+
+func (h syncHost) AwaitToken(fn func()) {
+	h.router.OnTokenSent(func() bool {
+		fn()
+		return true
+	})
+}
+
+func (h syncHost) Commit(c *config.Candidate, together bool) error {
+	next, err := c.Commit(h.db, h.config, h.env.Logs.Logger("CFG"), nil)
+	if err != nil {
+		return err
+	}
+	h.config = next
+	if together && h.votes != nil && h.router.Service(service.Votequorum) != nil {
+		h.votes.AdoptNodelist()
+	}
+	h.diagnosis.reloaded++
+	h.env.Turns.Next(h.inspect)
+	return nil
+}
+
+func (h syncHost) CanStop() error {
+	if s := h.router.Service(service.CFG); s != nil && h.env.ConfigSync.Stop == nil {
+		if e, ok := s.Engine.(*cfg.Engine); ok && len(e.Dependents()) > 0 {
+			return fmt.Errorf("process %d depends on the daemon, which does not run under systemd; first stop Pacemaker or dlm there", e.Dependents()[0])
+		}
+	}
+	return nil
+}
+
+func (h syncHost) Stop() {
+	if stop := h.env.ConfigSync.Stop; stop != nil {
+		stop()
+	} else {
+		h.Shutdown("removed from the cluster")
+	}
+}
