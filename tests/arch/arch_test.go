@@ -21,6 +21,9 @@ import (
 
 const module = "github.com/corosync-go/corosync"
 
+// ctl is the one client below daemon/. It is there because it reads configuration files as the daemon does.
+const ctl = "daemon/internal/ctl"
+
 // layers lists the packages from the bottom up. A package may import what
 // stands in an earlier line, and packages of its own line only where the line
 // says so. A path stands for itself and everything below it.
@@ -72,6 +75,8 @@ var layers = []struct {
 	{paths: []string{"daemon/node"}, among: true},
 	{paths: []string{"daemon/internal/health", "daemon/lab"}},
 	{paths: []string{"daemon/internal/server"}},
+	{paths: []string{"daemon/internal/invite"}},
+	{paths: []string{ctl}},
 	{paths: []string{"daemon/cmd"}},
 	{paths: []string{"tests"}, among: true},
 	{paths: []string{"packaging"}}, // reads tables of the program to write the manual
@@ -200,7 +205,7 @@ func TestImportDirections(t *testing.T) {
 				t.Errorf("%s imports %s, its neighbour", from, to)
 			}
 			for _, f := range forbidden {
-				if under(from, f.from) && under(to, f.to) {
+				if under(from, f.from) && under(to, f.to) && (!under(from, ctl) || f.to != "libcorosync-go/conn") {
 					t.Errorf("%s imports %s: %s", from, to, f.why)
 				}
 			}
