@@ -18,13 +18,14 @@ INSTALL     ?= install
 
 # Programs are found, not listed: a new tool is a new directory.
 DAEMON      := daemon/cmd/corosync
+CTL         := daemon/cmd/corosyncctl
 SERVICES    := lcr/cmd/corosync-plugin lcr/cmd/corosync-fence
 # These are symbolic links to corosync-tools.
 TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool)
 TOOLS       := $(filter-out $(addprefix %/,$(notdir $(SERVICES)) $(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
 LAB         := daemon/cmd/corosync-lab
-PROGRAMS    := $(DAEMON) $(SERVICES) $(SIMULATOR) $(LAB) $(TOOLS)
+PROGRAMS    := $(DAEMON) $(CTL) $(SERVICES) $(SIMULATOR) $(LAB) $(TOOLS)
 LINKS       := $(if $(filter %/corosync-tools,$(PROGRAMS)),$(TOOL_NAMES))
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
@@ -85,7 +86,8 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 	  case " $(LINKS) " in \
 	  *" $$n "*) ln -sfr $(DESTDIR)$(SBINDIR)/corosync-tools $(DESTDIR)$$d/$$n;; \
 	  *) $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n;; esac || exit 1; \
-	  $(INSTALL) -D -m 0644 packaging/completion/corosync $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
+	  c=packaging/completion/corosync; [ $$p != $(CTL) ] || c=daemon/internal/ctl/completion.bash; \
+	  $(INSTALL) -D -m 0644 $$c $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
 	@if [ -f corosync.conf.example ]; then $(INSTALL) -m 0644 corosync.conf.example $(DESTDIR)$(SYSCONFDIR)/corosync/corosync.conf.example; fi
 	@for u in $(wildcard packaging/systemd/*.service); do \
 	  sed 's|/usr/sbin/|$(SBINDIR)/|g; s|=\(-*\)/etc/|=\1$(SYSCONFDIR)/|' $$u > $(BUILDDIR)/$$(basename $$u) && \

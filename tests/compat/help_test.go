@@ -37,7 +37,11 @@ func buildCommands(t *testing.T, tr *tree) commands {
 				build = append(build, obj.Pkg().Path())
 			}
 		}
-		check(t, os.Symlink(filepath.Join(tr.dir, "packaging/completion/corosync"), filepath.Join(c.completions, p.name)))
+		script := "packaging/completion/corosync"
+		if p.name == "corosyncctl" {
+			script = "daemon/internal/ctl/completion.bash"
+		}
+		check(t, os.Symlink(filepath.Join(tr.dir, script), filepath.Join(c.completions, p.name)))
 	}
 	tr.run(t, build...)
 	return c
@@ -100,6 +104,9 @@ func TestHelpAndCompletion(t *testing.T) {
 	c := buildCommands(t, workingTree(t))
 	entries := commandLines(t, c.tree)
 	for _, p := range c.programs(t) {
+		if p.name == "corosyncctl" {
+			continue // has nested commands, which daemon/internal/ctl compares with its help and completion
+		}
 		t.Run(p.name, func(t *testing.T) { c.compareOptions(t, p.name, parsed(entries, p.name)) })
 	}
 	t.Run("arguments", c.completeArguments)
@@ -143,6 +150,9 @@ func (c commands) completeArguments(t *testing.T) {
 		"corosync-lab --name _":              "",
 		"corosync-lab --name other pa_":      "partition pause",
 		"corosync-lab up --transport u_":     "udp udpu",
+		"corosyncctl con_":                   "config",
+		"corosyncctl key _":                  "rotate",
+		"corosyncctl config set --d_":        "--dry-run",
 		"corosync-lab kill _":                "",
 	} {
 		sameWords(t, line, c.complete(t, strings.Split(strings.TrimSuffix(line, "_"), " ")...), strings.Fields(want))

@@ -1,0 +1,2 @@
+// Corosyncctl creates a cluster, and changes its nodes, its configuration and its key. See corosyncctl(8).
+package main

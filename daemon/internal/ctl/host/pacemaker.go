@@ -1,0 +1,41 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+)
+
+const (
+	// CIBDir holds Pacemaker's configuration.
+	CIBDir        = "/var/lib/pacemaker/cib"
+	pacemakerUnit = "pacemaker.service"
+)
+
+// PacemakerRunning reports whether Pacemaker runs on this node.
+func PacemakerRunning() bool { return listening("pacemakerd") }
+
+// PacemakerHasResources reports whether Pacemaker's stored configuration defines any.
+func PacemakerHasResources() bool {
+	cib, _ := os.ReadFile(CIBDir + "/cib.xml")
+	return bytes.Contains(cib, []byte("<primitive")) || bytes.Contains(cib, []byte("<bundle"))
+}
+
+// CheckPacemaker returns an error if Stop would take the daemon away from a running Pacemaker.
+func (s *Services) CheckPacemaker() error {
+	if PacemakerRunning() && (!s.Systemd || !slices.Contains(s.active, pacemakerUnit)) {
+		return errors.New("corosync must restart, but Pacemaker is running and is not an active systemd unit; stop Pacemaker first")
+	}
+	return nil
+}
+
+// RemoveFromPacemaker deletes a node from Pacemaker's caches and configuration.
+func RemoveFromPacemaker(ctx context.Context, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	_, err := run(ctx, "crm_node", "--force", "--remove="+name)
+	return err
+}

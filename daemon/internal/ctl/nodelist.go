@@ -1,0 +1,98 @@
+package ctl
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/internal/confedit"
+)
+
+// The key of a node between the two transactions of a join or a removal, and its values. A join appends a random ID.
+const (
+	pendingKey    = "pending"
+	pendingJoin   = "join-"
+	pendingRemove = "remove"
+)
+
+// nodesOf returns the nodelist of a file that is known to be valid.
+func nodesOf(text []byte) []confedit.Node {
+	nodes, _ := confedit.Nodes(text)
+	return nodes
+}
+
+func nodeWithID(text []byte, id uint32) (confedit.Node, bool) {
+	for _, n := range nodesOf(text) {
+		if n.ID == id {
+			return n, true
+		}
+	}
+	return confedit.Node{}, false
+}
+
+// pending returns the unfinished operation of a node, or "".
+func pending(text []byte, id uint32) string {
+	if n, ok := nodeWithID(text, id); ok && n.Votes == 0 {
+		return value(text, n.Key(pendingKey))
+	}
+	return ""
+}
+
+func isJoining(text []byte, id uint32) bool { return strings.HasPrefix(pending(text, id), pendingJoin) }
+
+func pendingNodes(text []byte) []confedit.Node {
+	return slices.DeleteFunc(nodesOf(text), func(n confedit.Node) bool { return n.Votes > 0 || pending(text, n.ID) == "" })
+}
+
+// draft is a file under a series of edits. The first error ends them.
+type draft struct {
+	text []byte
+	err  error
+}
+
+func (d *draft) set(key string, v any) {
+	if d.err == nil {
+		d.text, d.err = confedit.Set(d.text, key, fmt.Sprint(v))
+	}
+}
+
+func (d *draft) unset(key string) {
+	if d.err == nil {
+		d.text, d.err = confedit.Unset(d.text, key)
+	}
+}
+
+// withoutVote lists a node without a vote, and marks it with its pending operation.
+func withoutVote(text []byte, n confedit.Node, operation string) ([]byte, error) {
+	d := draft{text: text}
+	if _, listed := nodeWithID(text, n.ID); !listed {
+		d.text, d.err = confedit.AddNode(text, n)
+	}
+	n, _ = nodeWithID(d.text, n.ID)
+	d.set(n.Key("quorum_votes"), 0)
+	d.set(n.Key(pendingKey), operation)
+	return d.adjustQuorum(text)
+}
+
+// withVote completes the join of a listed node.
+func withVote(text []byte, id uint32) ([]byte, error) {
+	n, listed := nodeWithID(text, id)
+	if !listed {
+		return nil, fmt.Errorf("another administrator has removed node %d meanwhile", id)
+	}
+	d := draft{text: text}
+	d.unset(n.Key("quorum_votes"))
+	d.unset(n.Key(pendingKey))
+	return d.adjustQuorum(text)
+}
+
+// withoutNode deletes a node, if it is listed.
+func withoutNode(text []byte, id uint32) ([]byte, error) {
+	if _, listed := nodeWithID(text, id); !listed {
+		return text, nil
+	}
+	var d draft
+	d.text, d.err = confedit.RemoveNode(text, id)
+	d.dropTieBreaker(id)
+	return d.adjustQuorum(text)
+}

@@ -1,0 +1,157 @@
+package ctl
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+)
+
+// The outcomes that the daemon does not have.
+const (
+	failed   confapi.Outcome = "failed"
+	badUsage confapi.Outcome = "usage"
+)
+
+const (
+	exitOK = iota
+	exitFailure
+	exitUsage
+	exitNeedsForce
+	exitReverted
+	exitBusy
+	exitUncertain
+)
+
+func exitCode(outcome confapi.Outcome) int {
+	switch outcome {
+	case confapi.Done, confapi.Unchanged:
+		return exitOK
+	case badUsage:
+		return exitUsage
+	case confapi.NeedsForce:
+		return exitNeedsForce
+	case confapi.Reverted:
+		return exitReverted
+	case confapi.Busy, confapi.Conflict:
+		return exitBusy
+	case confapi.Uncertain:
+		return exitUncertain
+	}
+	return exitFailure
+}
+
+// failure is an error that selects the exit code.
+type failure struct {
+	Outcome confapi.Outcome `json:"outcome"`
+	Text    string          `json:"text"`
+}
+
+func (f *failure) Error() string { return f.Text }
+
+func fail(outcome confapi.Outcome, format string, args ...any) error {
+	return &failure{outcome, fmt.Sprintf(format, args...)}
+}
+
+func outcomeOf(err error) confapi.Outcome {
+	if f, ok := errors.AsType[*failure](err); ok {
+		return f.Outcome
+	}
+	if err != nil {
+		return failed
+	}
+	return confapi.Done
+}
+
+// report is the output of --json.
+type report struct {
+	Outcome  confapi.Outcome `json:"outcome"`
+	Error    string          `json:"error,omitempty"`
+	Messages []string        `json:"messages,omitempty"`
+	DryRun   bool            `json:"dry_run,omitempty"`
+	Revision uint64          `json:"revision,omitempty"`
+	Plan     *confapi.Plan   `json:"plan,omitempty"`
+	Diff     string          `json:"diff,omitempty"`
+	Text     string          `json:"text,omitempty"`
+	History  []confapi.Entry `json:"history,omitempty"`
+	Node     string          `json:"node,omitempty"`
+	NodeID   uint32          `json:"nodeid,omitempty"`
+	Kept     []string        `json:"kept,omitempty"`
+	Token    string          `json:"token,omitempty"`
+	Address  string          `json:"address,omitempty"`
+	Expires  time.Time       `json:"expires,omitzero"`
+}
+
+// output prints text as a command proceeds, or collects it for one JSON document.
+type output struct {
+	stdout, stderr io.Writer
+	json           bool
+	report         report
+	writeErr       error
+	// relay, unless nil, also receives each message.
+	relay func(string)
+}
+
+// print writes what the report has in a field of its own.
+func (o *output) print(text string) {
+	if !o.json {
+		o.write(printable(text))
+	}
+}
+
+func (o *output) write(text string) {
+	if _, err := io.WriteString(o.stdout, text); err != nil {
+		o.writeErr = err
+	}
+}
+
+// say prints a result.
+func (o *output) say(format string, args ...any) { o.message(o.stdout, fmt.Sprintf(format, args...)) }
+
+// note prints progress or advice.
+func (o *output) note(format string, args ...any) { o.message(o.stderr, fmt.Sprintf(format, args...)) }
+
+func (o *output) message(w io.Writer, text string) {
+	o.report.Messages = append(o.report.Messages, text)
+	if o.relay != nil {
+		o.relay(text)
+	}
+	if !o.json {
+		_, _ = fmt.Fprintln(w, printable(text))
+	}
+}
+
+// flush ends the report with the result of a command, and returns the exit code.
+func (o *output) flush(err error) int {
+	r := o.report
+	o.report = report{}
+	if err != nil || r.Outcome == "" {
+		r.Outcome = outcomeOf(err)
+	}
+	if err != nil {
+		r.Error = strings.TrimSpace(err.Error())
+	}
+	if o.json {
+		if json.NewEncoder(o.stdout).Encode(r) != nil {
+			return max(exitCode(r.Outcome), exitFailure)
+		}
+	} else if err != nil {
+		_, _ = fmt.Fprintln(o.stderr, "corosyncctl:", strings.ReplaceAll(printable(r.Error), "\n", "\n  "))
+	}
+	return exitCode(r.Outcome)
+}
+
+// printable replaces the characters that a terminal would interpret, except for line feeds and tabs.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && r != '\t' && !unicode.IsGraphic(r) {
+			return '?'
+		}
+		return r
+	}, strings.ReplaceAll(text, "\r\n", "\n"))
+}

@@ -1,0 +1,129 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+)
+
+const (
+	// busyTimeout is how long a command waits for other changes.
+	busyTimeout = 3 * time.Minute
+	// busyPause is the least time between two attempts. A random addition separates competing commands.
+	busyPause       = 200 * time.Millisecond
+	uncertainAdvice = "all nodes will have either the old or the new version, and 'corosyncctl config history' shows which"
+)
+
+// edit derives a file from the running one. It runs again if another change comes first.
+type edit func(*confapi.State) ([]byte, error)
+
+// whileBusy repeats an attempt while its outcome is Busy, and prints each new reason.
+func (s *session) whileBusy(ctx context.Context, attempt func() error) error {
+	said := ""
+	for deadline := time.Now().Add(busyTimeout); ; {
+		err := attempt()
+		if outcomeOf(err) != confapi.Busy {
+			return err
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("still waiting after %v: %w", busyTimeout, err)
+		}
+		if said != err.Error() {
+			said = err.Error()
+			s.note("Waiting: %s", said)
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(busyPause + rand.N(3*busyPause)):
+		}
+	}
+}
+
+// derive completes a request with the result of an edit, unless that is nil.
+func (s *session) derive(ctx context.Context, r *confapi.Request, change edit) (*confapi.State, error) {
+	state, err := s.state(ctx)
+	switch {
+	case err != nil:
+		return nil, err
+	case state.Obstacle != "":
+		return nil, fail(confapi.Refused, "%s", state.Obstacle)
+	}
+	if r.Base = state.Digest; change == nil {
+		return state, nil
+	}
+	r.Op = confapi.OpChange
+	if r.Text, err = change(state); len(r.Text) > confapi.MaxText {
+		err = fail(confapi.Refused, "the file has %d bytes; the limit is %d", len(r.Text), confapi.MaxText)
+	}
+	return state, err
+}
+
+// attempt is the last try of a transaction.
+type attempt struct {
+	confapi.Response
+	state *confapi.State
+	text  []byte
+}
+
+// transact runs one transaction without printing it. The attempt is also valid with an error.
+func (s *session) transact(ctx context.Context, r confapi.Request, change edit) (a attempt, err error) {
+	err = s.whileBusy(ctx, func() (err error) {
+		a = attempt{}
+		if a.state, err = s.derive(ctx, &r, change); err != nil {
+			return err
+		}
+		a.text = r.Text
+		if a.Response, err = s.call(ctx, r); err != nil {
+			return err
+		}
+		return responseError(a.Response)
+	})
+	return a, err
+}
+
+// step is one of the transactions of join and remove. Their edits are idempotent, so an interrupted one is repeated.
+func (s *session) step(ctx context.Context, summary string, change edit) (attempt, error) {
+	a, err := s.transact(ctx, s.stepRequest(summary), change)
+	if a.Outcome == confapi.Uncertain {
+		if again, err := s.transact(ctx, s.stepRequest(summary), change); err == nil {
+			return again, nil
+		}
+	}
+	return a, err
+}
+
+func (s *session) stepRequest(summary string) confapi.Request {
+	return confapi.Request{Summary: summary, Force: s.force, Accept: []confapi.Kind{confapi.RiskVotes, confapi.RiskLint}}
+}
+
+func responseError(res confapi.Response) error {
+	causes := describe(res.Errors)
+	switch res.Outcome {
+	case confapi.Done, confapi.Unchanged:
+		return nil
+	case confapi.Conflict:
+		return fail(confapi.Busy, "another administrator has just changed the configuration")
+	case confapi.NeedsForce:
+		return fail(res.Outcome, "refused because of these risks, which --force accepts:\n%s", describe(res.Plan.Risks))
+	case confapi.Reverted:
+		return fail(res.Outcome, "the change has failed its trial, and was reverted on all nodes:\n%s", causes)
+	case confapi.Uncertain:
+		return fail(res.Outcome, "the commit was interrupted; %s\n%s", uncertainAdvice, causes)
+	}
+	return fail(res.Outcome, "%s", causes)
+}
+
+func describe(findings []confapi.Finding) string {
+	lines := make([]string, len(findings))
+	for i, f := range findings {
+		if lines[i] = f.Text; len(f.Nodes) > 0 {
+			lines[i] = strings.Join(f.Nodes, ", ") + ": " + f.Text
+		}
+	}
+	return strings.Join(lines, "\n")
+}
