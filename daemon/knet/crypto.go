@@ -30,7 +30,8 @@ type crypt struct {
 	phase  phase
 	turned bool // active and other have changed places for a moment, see sendTwice
 	kept   []kept
-	size   int // bytes in kept
+	size   int    // bytes in kept
+	opened []byte // buffer of openEither
 }
 
 // kept is a datagram that may be from a host with a newer key.

@@ -82,7 +82,11 @@ func (h *Handle) process(lo *local, frames [][]byte, from []netip.AddrPort) {
 		h.crypt.open(plain, frames, next)
 	} else {
 		begin := time.Now()
-		h.crypt.open(plain, frames, next)
+		if h.crypt.active != nil && h.crypt.other != nil {
+			h.openEither(plain, frames, next)
+		} else {
+			h.crypt.open(plain, frames, next)
+		}
 		h.stats.rxCrypt.add(time.Since(begin), len(frames))
 	}
 	first := len(in.messages)
