@@ -55,7 +55,10 @@ func (s *Sync) forgetPeers() {
 }
 
 func (s *Sync) unicast(to totem.NodeID, m direct) {
-	m.Revision, m.Ring = s.running().revision, s.env.Ring().Seq
+	m.Revision, m.Ring, m.Changing = s.running().revision, s.env.Ring().Seq, !s.idle()
+	if s.env.Quorate() && !s.isMember(to) {
+		m.Members = s.env.Members()
+	}
 	s.env.Unicast(to, encode(m))
 }
 
@@ -65,6 +68,7 @@ func (s *Sync) tick() {
 		return
 	}
 	s.alarm.Set(s.env.Turns.Now().Add(tickInterval))
+	agreed := s.queryPeers()
 	if !s.idle() {
 		return
 	}
@@ -76,7 +80,7 @@ func (s *Sync) tick() {
 	} else if d != nil {
 		s.fetch()
 	}
-	if s.queryPeers() && s.download == nil {
+	if agreed && s.download == nil {
 		s.alarm.Stop()
 		s.concludeSwitch()
 	}
@@ -116,20 +120,23 @@ func (s *Sync) concludeSwitch() {
 	s.write(func() error { return store.Save(record) }, func(error) {}) // repeated after the next start
 }
 
-// Receive handles a message from outside the ring. A node whose files are changing stays silent, so it announces only
-// what it would still have after a crash.
+// Receive handles a message from outside the ring.
 func (s *Sync) Receive(from totem.NodeID, body []byte) {
 	var m direct
-	if !s.idle() || s.retired || s.obstacle() != nil || json.Unmarshal(body, &m) != nil {
+	if s.retired || s.obstacle() != nil || json.Unmarshal(body, &m) != nil {
+		return
+	}
+	s.isolateIfOutdated(&m)
+	if m.Query {
+		s.unicast(from, direct{})
+	}
+	if m.Changing || !s.idle() {
 		return
 	}
 	p := s.peer(from)
 	p.announced, p.revision, p.ring = true, m.Revision, m.Ring
-	switch {
-	case m.Fetch != nil:
+	if m.Fetch != nil {
 		s.serve(from, *m.Fetch)
-	case m.Query:
-		s.unicast(from, direct{})
 	}
 	switch d := s.download; {
 	case !m.Revision.After(s.running().revision):

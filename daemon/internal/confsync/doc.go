@@ -6,6 +6,7 @@
 //	member.go     what each member does in them; trial.go is the trial of the network settings
 //	decide.go     the coordinator's decision
 //	catchup.go    revisions and files exchanged outside the ring; adopt.go installs them
+//	isolate.go    keeps a node with an old nodelist from displacing members
 //	transport.go  the settings and keys that the transport uses; seal.go transfers a new key
 //
 // A [Sync] runs on the event loop, and leaves all file access and name resolution to Env.Offload.

@@ -74,6 +74,10 @@ type decision struct {
 type direct struct {
 	Revision conffiles.Revision `json:"revision"`
 	Ring     uint64             `json:"ring"`
+	// Changing says that the sender's files are being replaced, so its revision may not last.
+	Changing bool `json:"changing,omitempty"`
+	// Members is the sender's ring, if that is quorate without the receiver.
+	Members []totem.NodeID `json:"members,omitempty"`
 	// Query asks for an announcement, and Fetch for the file from this offset.
 	Query bool   `json:"query,omitempty"`
 	Fetch *int   `json:"fetch,omitempty"`

@@ -22,6 +22,8 @@ type Daemon interface {
 	// Multicast queues an ordered message; false if the queue is full. Unicast may lose its message.
 	Multicast(body []byte) bool
 	Unicast(to totem.NodeID, body []byte)
+	// Isolate stops or resumes all traffic except that of Unicast.
+	Isolate(bool)
 	// AwaitToken calls fn after the next visit of the token.
 	AwaitToken(fn func())
 
@@ -76,6 +78,7 @@ type Sync struct {
 
 	transport transportState
 	catchUp
+	isolation isolation
 }
 
 // runningFile is what follows from the text of the running configuration.
@@ -121,10 +124,11 @@ func (s *Sync) load() {
 		if len(text) == 0 { // after a live upgrade from a release that does not keep it
 			text, _ = store.Disk.ReadFile(store.Conf)
 		}
-		if record, err = store.Load(); record.Staged != record.Installed {
+		if enabled = store.Enabled(); enabled {
 			store.Discard()
 		}
-		enabled, latest = store.Enabled(), store.Latest()
+		record, err = store.Load()
+		latest = store.Latest()
 	}, func() {
 		c.Text, s.file.of = text, nil
 		s.record, s.recordErr, s.enabled, s.loading = record, err, enabled, false

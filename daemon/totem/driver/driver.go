@@ -93,6 +93,7 @@ type Driver struct {
 	departure   wire.Departure
 	onDeparture func(totem.NodeID, wire.Departure)
 	onDirect    func(from totem.NodeID, msg []byte, foreign bool)
+	isolated    bool
 	tokenSent   func()
 	awaiting    []awaiting // the oldest first
 	stopped     bool
@@ -181,6 +182,10 @@ type events struct{ d *Driver }
 
 func (e events) Receive(frames [][]byte) {
 	e.d.release()
+	if e.d.isolated {
+		e.d.step(onlyDirect(frames))
+		return
+	}
 	if e.d.keep(frames) {
 		frames = frames[:len(frames)-1]
 	}
@@ -382,7 +387,9 @@ func (d *Driver) flush() {
 	if len(d.batch) == 0 {
 		return
 	}
-	d.cfg.Transport.Send(d.batch)
+	if !d.isolated {
+		d.cfg.Transport.Send(d.batch)
+	}
 	d.endBurst()
 	clear(d.batch)
 	d.batch = d.batch[:0]

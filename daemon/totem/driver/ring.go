@@ -7,7 +7,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/pg"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
-	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // Multicast queues a message to a totem group. The parts are copied before it returns. The errors are
@@ -25,28 +24,6 @@ func (d *Driver) Multicast(group string, g totem.Guarantee, parts [][]byte) erro
 // or this node has no ring.
 func (d *Driver) Tell(to totem.NodeID, msg []byte) bool {
 	return d.machine.State() == srp.Operational && d.SendDirect(to, msg)
-}
-
-// OnDirect sets a function that receives all direct messages, including those of nodes outside the ring.
-func (d *Driver) OnDirect(fn func(from totem.NodeID, msg []byte, foreign bool)) { d.onDirect = fn }
-
-func (d *Driver) direct(o *srp.Output) {
-	if d.onDirect != nil {
-		d.onDirect(o.From, o.Frame, o.Foreign)
-	}
-	if o.Kind == srp.Direct {
-		d.handler.Told(o.From, o.Frame, o.Foreign)
-	}
-}
-
-// SendDirect is Tell for any listed node, with or without a ring.
-func (d *Driver) SendDirect(to totem.NodeID, msg []byte) bool {
-	if len(msg) > d.cfg.SRP.NetMTU || d.stopped {
-		return false
-	}
-	c := wire.NoRing(d.cfg.SRP.NodeID)
-	d.cfg.Transport.Send([]transport.Packet{{To: to, Frame: wire.AppendDirect(c.Append(nil), msg)}})
-	return true
 }
 
 // Reserve sets aside queue room for a message of n bytes.
