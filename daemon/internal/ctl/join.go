@@ -184,7 +184,8 @@ func (j *joiner) prepare(ctx context.Context, grant message) error {
 	if err != nil {
 		return err
 	}
-	return j.install(grant.State.Text, grant.Key, isNew)
+	own, _ := revisionOf(j.oldText) // the daemon would not follow revisions below one that it remembers
+	return j.install(grant.State.Text, grant.Key, isNew || own > grant.State.Revision)
 }
 
 // giveUp undoes the join on both sides, unless the node may have its vote.

@@ -12,7 +12,9 @@ import (
 func (s *session) change(ctx context.Context, r confapi.Request, change edit) error {
 	r.Force, r.DryRun = s.force, true
 	a, err := s.transact(ctx, r, change)
-	s.showPlan(a)
+	if s.showPlan(a); err == nil {
+		err = s.checkDropped(ctx, a)
+	}
 	if err == nil && s.dryRun && a.Outcome == confapi.Done {
 		s.say("Dry run: all members accept the change. Nothing was changed.")
 		return nil

@@ -47,11 +47,30 @@ func (s *session) planRemoval(ctx context.Context, node confedit.Node) (attempt,
 	r := s.stepRequest("remove " + node.String())
 	r.DryRun, r.Accept = true, append(r.Accept, confapi.RiskMember)
 	a, err := s.transact(ctx, r, deleting(node.ID))
-	if a.Plan != nil { // losing the member is the purpose
-		a.Plan.Risks = slices.DeleteFunc(a.Plan.Risks, func(f confapi.Finding) bool { return f.Kind == confapi.RiskMember })
+	if a.Plan != nil { // one member and one vote less are the purpose
+		a.Plan.Risks = slices.DeleteFunc(a.Plan.Risks, func(f confapi.Finding) bool { return f.Kind == confapi.RiskMember || f.Kind == confapi.RiskVotes })
 		err = responseError(a.Response)
 	}
+	if err == nil {
+		err = s.checkDropped(ctx, a)
+	}
 	return a, err
+}
+
+// checkDropped finds out whether the members that a file omits can stop, before any of them loses its vote.
+func (s *session) checkDropped(ctx context.Context, a attempt) error {
+	if a.Plan == nil {
+		return nil
+	}
+	for _, id := range a.Plan.Dropped {
+		if id == a.state.NodeID {
+			return errRemoveSelf
+		}
+		if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: id, DryRun: true, Force: true}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *session) removeNode(ctx context.Context, node confedit.Node, running bool) (err error) {
@@ -94,9 +113,7 @@ func (s *session) drain(ctx context.Context, node confedit.Node) error {
 func (s *session) retire(ctx context.Context, node confedit.Node) error {
 	s.note("Stopping %s. If it runs Pacemaker, its resources move first.", node)
 	if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: node.ID, Force: s.force}); err != nil {
-		if state, _ := s.state(ctx); state == nil || isMember(state, node.ID) {
-			return err
-		}
+		return err
 	}
 	late := fmt.Errorf("%s is still a member after %v; see 'systemctl status pacemaker corosync' there", node, host.StopTimeout)
 	return s.awaitState(ctx, host.StopTimeout, late, func(state *confapi.State) bool { return !isMember(state, node.ID) })
@@ -104,9 +121,6 @@ func (s *session) retire(ctx context.Context, node confedit.Node) error {
 
 // retireDropped stops the members that a forced change omits, and returns the edit that completes the change.
 func (s *session) retireDropped(ctx context.Context, a attempt) (_ edit, err error) {
-	if slices.Contains(a.Plan.Dropped, a.state.NodeID) {
-		return nil, errRemoveSelf
-	}
 	base := a.state.Text
 	for _, id := range a.Plan.Dropped {
 		node, _ := nodeWithID(base, id)

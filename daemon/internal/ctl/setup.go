@@ -106,14 +106,14 @@ func (u *setup) stop() error {
 	return u.services.Stop()
 }
 
-// install stops the daemon and writes its files. A node that is new to the cluster starts with an empty history.
-func (u *setup) install(text, key []byte, isNew bool) error {
+// install stops the daemon and writes its files. With forget, the node starts with an empty history.
+func (u *setup) install(text, key []byte, forget bool) error {
 	if err := u.stop(); err != nil {
 		return err
 	}
 	stateDir := cmp.Or(value(text, "system.state_dir"), config.DefaultStateDir)
 	err := cmp.Or(os.MkdirAll(stateDir, 0o755), os.MkdirAll(filepath.Dir(value(text, "logging.logfile")), 0o755))
-	if err == nil && isNew {
+	if err == nil && forget {
 		err = u.backup.MoveAside(filepath.Join(stateDir, "config"))
 	}
 	if path := keyPath(text); err == nil && path != "" {
