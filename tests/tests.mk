@@ -3,7 +3,7 @@
 FUZZTIME   ?= 10s
 SIM_MODES  := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING SERVICES RACES
 # Each step is the arguments of one make.
-LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-mutants fuzz compare 'bench PAGE=' microbench
+LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-config sim-mutants fuzz compare 'bench PAGE=' microbench
 export SEEDS SEED FIRST LOG DURATION
 
 # $(call run,TAGS,ARGUMENTS) is go test with a summary. Tests mostly wait, so many run at once; the harness limits the load.
@@ -17,7 +17,7 @@ LONGEST := $(addprefix ./tests/,capi interop netns packages platforms sim)
 GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop
-.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-mutants chaos soak compare bench microbench
+.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-config sim-mutants chaos soak compare bench microbench
 $(TIERS): SHELL := bash
 $(TIERS): .SHELLFLAGS := -o pipefail -c
 
@@ -85,6 +85,9 @@ sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or re
 
 sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 	@for mode in '' $(SIM_MODES:%=%=1); do $(MAKE) sim $$mode SEEDS=$(or $(SEEDS),5000) || exit 1; done
+
+sim-config: ## configuration transactions under faults: ten in each of SEEDS (default 1000) simulated clusters, or replay SEED=x
+	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/confsync
 
 chaos: ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
 	$(GO) test -tags system,long -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns

@@ -30,6 +30,7 @@ func TestSearch(t *testing.T) {
 		for _, h := range s.hosts {
 			h.latency = time.Millisecond << s.rnd.IntN(8)
 		}
+		s.timeout = 30 * time.Minute // repeated faults get a node quarantined
 		s.net.Tap(s.packet)
 		for staged, attempts := 0, 0; staged < transactionsPerSeed; attempts++ {
 			if attempts > 50*transactionsPerSeed {

@@ -23,16 +23,17 @@ const spareHosts = 2
 var firstKey = bytes.Repeat([]byte("k"), 256)
 
 type cluster struct {
-	t      *testing.T
-	rnd    *rand.Rand
-	world  *simloop.World
-	net    *simnet.Network
-	hosts  []*host
-	losses []string
+	t       *testing.T
+	rnd     *rand.Rand
+	world   *simloop.World
+	net     *simnet.Network
+	hosts   []*host
+	losses  []string
+	timeout time.Duration // of converge
 }
 
 func newCluster(t *testing.T, number uint64, nodes int, settings ...string) *cluster {
-	c := &cluster{t: t, rnd: rand.New(rand.NewPCG(number, 1)), world: simloop.New()}
+	c := &cluster{t: t, rnd: rand.New(rand.NewPCG(number, 1)), world: simloop.New(), timeout: 2 * time.Minute}
 	c.net = simnet.New(c.world, number, simnet.Conditions{Delay: 2 * time.Millisecond, Jitter: time.Millisecond})
 	text := c.edit([]byte("# a comment\n"), "totem.version=2", "totem.cluster_name=sim", "totem.crypto_cipher=aes256",
 		"totem.crypto_hash=sha256", "quorum.provider=corosync_votequorum")
@@ -171,8 +172,9 @@ func (c *cluster) disagreement() string {
 
 func (c *cluster) converge() {
 	c.t.Helper()
-	for range 600 {
-		if c.world.RunFor(200 * time.Millisecond); c.disagreement() == "" {
+	const interval = 200 * time.Millisecond
+	for range c.timeout / interval {
+		if c.world.RunFor(interval); c.disagreement() == "" {
 			return
 		}
 	}

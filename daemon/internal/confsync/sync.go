@@ -100,7 +100,11 @@ func New(env Env) *Sync {
 }
 
 func (s *Sync) running() *runningFile {
-	if c := s.env.Config(); s.file.of != c {
+	switch c := s.env.Config(); {
+	case s.file.of == c:
+	case len(c.Text) > confapi.MaxText: // parsing it would delay the loop
+		s.file = runningFile{of: c, text: c.Text}
+	default:
 		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text)}
 	}
 	return &s.file
@@ -174,7 +178,7 @@ func (s *Sync) obstacle() error {
 
 const manualWay = "edit the file on every node, and run 'corosync-cfgtool -R'"
 
-var errTooLarge = fmt.Errorf("the file is larger than the limit of %d KiB; %s", confapi.MaxText>>10, manualWay)
+var errTooLarge = fmt.Errorf("the file is larger than the limit of %d KiB; %s", (confapi.MaxText-stampBytes)>>10, manualWay)
 
 // occupation returns what keeps this node from starting on new files, or "".
 func (s *Sync) occupation() string {

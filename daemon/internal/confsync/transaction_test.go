@@ -271,7 +271,7 @@ func TestLargeAndSlow(t *testing.T) {
 			n1.expect(n1.setting(c.toggleLink(n1.text())...), confapi.Done)
 			n1.expect(rotation, confapi.Done)
 			comments := bytes.Repeat([]byte("#"+strings.Repeat("x", 254)+"\n"), 1000)
-			n1.expect(n1.replacing(slices.Concat(n1.text(), comments, comments)), confapi.Refused, "256 KiB")
+			n1.expect(n1.replacing(slices.Concat(n1.text(), comments, comments)), confapi.Refused, "255 KiB")
 			c.stop(c.hosts[1])
 			n1.expect(n1.replacing(slices.Concat(n1.text(), comments)), confapi.Done)
 			c.hosts[1].boot()
