@@ -29,6 +29,8 @@ type admission struct {
 	entry   *entry
 	mark    string        // the value of pendingKey that this attempt owns
 	timeout time.Duration // for a membership change
+	// plan compares the final file with the one before the join.
+	plan *confapi.Plan
 	// starting reports that the node's daemon may be running.
 	starting bool
 }
@@ -124,14 +126,14 @@ func (a *admission) add(ctx context.Context) error {
 		}
 		return withoutVote(state.Text, a.entry.node(), a.mark)
 	}
-	_, err = a.transact(ctx, confapi.Request{DryRun: true, Force: true}, func(state *confapi.State) ([]byte, error) {
+	whole, err := a.transact(ctx, confapi.Request{DryRun: true, Force: true}, func(state *confapi.State) ([]byte, error) {
 		text, err := adding(state)
 		if err != nil {
 			return nil, err
 		}
 		return withVote(text, a.entry.ID)
 	})
-	if err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
+	if a.plan = whole.Plan; err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
 		_, err = a.step(context.WithoutCancel(ctx), "add "+wanted.Name+" without a vote", adding)
 	}
 	return err
@@ -154,10 +156,9 @@ func (a *admission) awaitMembership(ctx context.Context, member bool) error {
 }
 
 // complete grants the vote, and closes the invitation.
-func (a *admission) complete(ctx context.Context) (err error) {
-	var last attempt
+func (a *admission) complete(ctx context.Context) error {
 	if !a.entry.Refresh {
-		last, err = a.step(ctx, "add "+a.entry.Name, func(state *confapi.State) ([]byte, error) {
+		last, err := a.step(ctx, "add "+a.entry.Name, func(state *confapi.State) ([]byte, error) {
 			if !isMember(state, a.entry.ID) || pending(state.Text, a.entry.ID) == pendingRemove {
 				return nil, fmt.Errorf("%s has left the cluster again; see 'corosyncctl incidents' on a member", a.entry.Name)
 			}
@@ -166,13 +167,16 @@ func (a *admission) complete(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
+		if a.plan != nil && last.Plan != nil { // the dry run could not count on the new member
+			a.plan.After, a.plan.Risks = last.Plan.After, last.Plan.Risks
+		}
 	}
 	a.listener.Close()
 	state, err := a.state(ctx)
 	if err != nil {
 		return fail(confapi.Uncertain, "on the inviting node: %v", err)
 	}
-	a.send(message{Step: stepDone, State: state, Plan: last.Plan, Extras: extraFiles(filepath.Dir(state.Path))})
+	a.send(message{Step: stepDone, State: state, Plan: a.plan, Extras: extraFiles(filepath.Dir(state.Path))})
 	return nil
 }
 

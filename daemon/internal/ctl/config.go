@@ -154,8 +154,8 @@ func (s *session) readFile(path string) ([]byte, error) {
 	if err := braceconf.CheckEncoding(string(text)); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	if strings.Contains(string(text), "\x00") { // the diff would print a key file
-		return nil, fmt.Errorf("%s is not a text file", path)
+	if strings.Contains(string(text), "\x00") || !strings.Contains(string(text), "totem") { // the diff would print a key file
+		return nil, fmt.Errorf("%s is not a corosync.conf: it is binary, or has no totem section", path)
 	}
 	return text, nil
 }

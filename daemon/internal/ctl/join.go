@@ -199,6 +199,9 @@ func (j *joiner) giveUp(ctx context.Context, cause error) error {
 		return fail(confapi.Uncertain, "%v\nthis node keeps running, but may lack its vote; repeat the join with a new invitation", cause)
 	}
 	j.undo()
+	if errors.Is(cause, errPeerLost) { // the end of the connection also stops an inviter that is waiting for its turn
+		return fmt.Errorf("%w\nrepeat the join, with a new invitation if necessary", cause)
+	}
 	j.abort(cause)
 	if errors.Is(cause, errAlreadyMember) {
 		j.report.Outcome = confapi.Unchanged
@@ -206,9 +209,6 @@ func (j *joiner) giveUp(ctx context.Context, cause error) error {
 		return nil
 	}
 	_, _ = j.expect(ctx, stepDone) // prints the inviter's notes until it has withdrawn the entry
-	if errors.Is(cause, errPeerLost) && j.entry != nil {
-		return fmt.Errorf("%w\nrepeat the join, with a new invitation if necessary", cause)
-	}
 	return cause
 }
 

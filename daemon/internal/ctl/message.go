@@ -98,13 +98,17 @@ func (p *peer) abort(err error) {
 	p.send(message{Step: stepAbort, Failure: &failure{outcomeOf(err), err.Error()}})
 }
 
-// expect waits for a step, and skips others. If the peer aborts, its failure is the error.
-func (p *peer) expect(ctx context.Context, step string) (message, error) {
+func (p *peer) receive(ctx context.Context, m *message) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, stepTimeout, fmt.Errorf("no response for %v", stepTimeout))
 	defer cancel()
+	return p.conn.Receive(ctx, m)
+}
+
+// expect waits for a step, and skips others. If the peer aborts, its failure is the error.
+func (p *peer) expect(ctx context.Context, step string) (message, error) {
 	for {
 		var m message
-		switch err := p.conn.Receive(ctx, &m); {
+		switch err := p.receive(ctx, &m); {
 		case err != nil:
 			return m, fmt.Errorf("%w: %w", errPeerLost, err)
 		case !m.valid():

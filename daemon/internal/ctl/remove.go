@@ -139,7 +139,7 @@ func (s *session) removeFromPacemaker(ctx context.Context, node confedit.Node) {
 		return
 	}
 	if err := host.RemoveFromPacemaker(ctx, node.String()); err != nil {
-		s.note("Warning: Pacemaker still lists the node: %v", err)
+		s.note("Warning: Pacemaker may still list %s; remove it with 'crm_node --force --remove': %v", node, err)
 		return
 	}
 	s.say("Removed %s from Pacemaker. Constraints and fence devices that name it remain.", node)

@@ -137,6 +137,17 @@ func TestInlineKeyIsHiddenAndPreserved(t *testing.T) {
 	}
 }
 
+func TestApplyRefusesOtherFiles(t *testing.T) {
+	for text, cause := range map[string]string{
+		"": "empty", "\xfa\x01secret": "not a corosync.conf", "\xff\xfet\x00": "UTF-16", strings.Repeat("#\n", confapi.MaxText): "too large",
+	} {
+		d := fakeDaemon{t: t, text: testFile(1), stdin: text}
+		if r := d.runJSON(exitFailure, "config apply - --force"); !strings.Contains(r.Error, cause) || r.Diff != "" {
+			t.Errorf("want %s: %+v", cause, r)
+		}
+	}
+}
+
 func TestCompletion(t *testing.T) {
 	d := fakeDaemon{t: t}
 	for line, want := range map[string]string{

@@ -21,9 +21,10 @@ const (
 // edit derives a file from the running one. It runs again if another change comes first.
 type edit func(*confapi.State) ([]byte, error)
 
-// whileBusy repeats an attempt while its outcome is Busy, and prints each new reason.
+// whileBusy repeats an attempt while its outcome is Busy, and prints each new reason. That also restarts the timeout, so
+// that many nodes can join in turn. Reasons differ only in the nodes that they name, so the wait is bounded.
 func (s *session) whileBusy(ctx context.Context, attempt func() error) error {
-	said := ""
+	seen := map[string]bool{}
 	for deadline := time.Now().Add(busyTimeout); ; {
 		err := attempt()
 		if outcomeOf(err) != confapi.Busy {
@@ -32,9 +33,9 @@ func (s *session) whileBusy(ctx context.Context, attempt func() error) error {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("still waiting after %v: %w", busyTimeout, err)
 		}
-		if said != err.Error() {
-			said = err.Error()
-			s.note("Waiting: %s", said)
+		if reason := err.Error(); !seen[reason] {
+			seen[reason], deadline = true, time.Now().Add(busyTimeout)
+			s.note("Waiting: %s", reason)
 		}
 		select {
 		case <-ctx.Done():

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -32,10 +33,23 @@ func (s *Services) CheckPacemaker() error {
 	return nil
 }
 
-// RemoveFromPacemaker deletes a node from Pacemaker's caches and configuration.
-func RemoveFromPacemaker(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+// RemoveFromPacemaker deletes a node from Pacemaker's caches and configuration. It repeats that until the node is gone,
+// because the controller silently drops the request during an election, and later restores the node.
+func RemoveFromPacemaker(ctx context.Context, name string) (err error) {
+	const timeout, pause = time.Minute, time.Second
+	ctx, cancel := context.WithTimeout(ctx, 2*timeout)
 	defer cancel()
-	_, err := run(ctx, "crm_node", "--force", "--remove="+name)
+	gone := Await(ctx, timeout, func() bool {
+		if _, err = run(ctx, "crm_node", "--force", "--remove="+name); err != nil {
+			return false
+		}
+		time.Sleep(pause)
+		var list string
+		list, err = run(ctx, "crm_node", "--list") // ID NAME STATE
+		return err == nil && !strings.Contains(list+" ", " "+name+" ")
+	})
+	if !gone && err == nil {
+		return errors.New("its controller has not purged the node")
+	}
 	return err
 }

@@ -93,8 +93,15 @@ func requestShutdown(ctx context.Context) {
 	}
 }
 
-// Start starts the daemon.
+// Start starts the daemon. It tests the configuration first, because a start reports some errors only to the log.
 func (s *Services) Start() error {
+	if _, err := run(context.Background(), "corosync", "-t"); err != nil {
+		return err
+	}
+	return s.start()
+}
+
+func (s *Services) start() error {
 	if !s.Systemd {
 		_, err := run(context.Background(), "corosync")
 		return err
@@ -129,7 +136,7 @@ func (s *Services) Restore() (err error) {
 		err = systemctl("disable", corosyncUnit)
 	}
 	if s.WasRunning {
-		err = errors.Join(err, s.Start(), s.StartDependents())
+		err = errors.Join(err, s.start(), s.StartDependents())
 	}
 	return err
 }
