@@ -1,0 +1,2 @@
+// Package ctl tests corosyncctl on real daemons in namespaces, without systemd.
+package ctl
