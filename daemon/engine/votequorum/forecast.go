@@ -24,7 +24,13 @@ func (e *Engine) Tally() Tally {
 // AdoptNodelist takes the votes of all members from the nodelist, which all have just loaded at the same point of the
 // total order. After an ordinary reload each announces its own, so the quorum can rise before the new vote arrives.
 func (e *Engine) AdoptNodelist() {
-	db, votes := e.api.DB(), map[totem.NodeID]uint32{}
+	votes := listedVotes(e.api.DB())
+	e.eachMember(func(n *node) { n.votes, n.expected = votes[n.id], e.us.expected })
+	e.recalculate(true, false)
+}
+
+func listedVotes(db *icmap.Map) map[totem.NodeID]uint32 {
+	votes := map[totem.NodeID]uint32{}
 	for key := range db.All("nodelist.node.") {
 		if prefix, ok := strings.CutSuffix(key, ".nodeid"); ok {
 			id, _ := db.GetUint32(key)
@@ -35,8 +41,7 @@ func (e *Engine) AdoptNodelist() {
 			votes[totem.NodeID(id)] = n
 		}
 	}
-	e.eachMember(func(n *node) { n.votes, n.expected = votes[n.id], e.us.expected })
-	e.recalculate(true, false)
+	return votes
 }
 
 // withKeys is an API with another map.
@@ -53,9 +58,12 @@ func (e *Engine) Forecast(keys *icmap.Map) Tally {
 	f.api, f.log, f.store, f.trackers = withKeys{e.api, keys}, logsys.Discard(), nil, nil
 	f.syncing = true // keeps the decision from being announced
 	f.qdevice, f.nodes = new(*e.qdevice), make([]*node, len(e.nodes))
+	listed := listedVotes(keys)
 	for i, n := range e.nodes {
 		if f.nodes[i] = new(*n); n == e.us {
 			f.us = f.nodes[i]
+		} else if _, ok := listed[n.id]; !ok {
+			f.nodes[i].state = stateDead
 		}
 	}
 	_ = f.readConfig(true) // fails only at start

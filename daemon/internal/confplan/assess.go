@@ -46,11 +46,14 @@ func Assess(d Daemon, base, file *File) Assessment {
 	a := &assessor{daemon: d, running: d.Config(), base: base, file: file}
 	a.lint()
 	next, keys, err := file.Candidate.Preview(d.Keys(), a.running)
-	if err == nil && Find(next, a.running.NodeID) != nil {
+	if err != nil {
+		err = cmp.Or(a.nodelistError(), err)
+	} else if Find(next, a.running.NodeID) != nil {
 		err = file.StartErr
 	}
 	if err != nil {
 		lines := strings.Split(err.Error(), "\n")
+		a.Warnings, a.Risks = append(a.Warnings, a.Risks...), nil // --force does not help
 		a.Errors = lines[:min(len(lines), maxErrors)]
 		return a.Assessment
 	}

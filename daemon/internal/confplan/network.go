@@ -1,6 +1,7 @@
 package confplan
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -10,6 +11,30 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
+
+// nodelistError names the nodes that a reload reports only as a changed address.
+func (a *assessor) nodelistError() error {
+	c := a.file.AtStart
+	if c == nil {
+		return nil
+	}
+	for i := range c.Nodes {
+		if n := &c.Nodes[i]; n.NodeID != 0 && Find(c, n.NodeID) != n {
+			return fmt.Errorf("duplicate nodeid %d: both %s and %s have it", n.NodeID, Name(c, n.NodeID), cmp.Or(n.Name, n.Addrs[0]))
+		}
+	}
+	for i := range c.Links {
+		for _, m := range c.Links[i].Members {
+			for _, old := range a.running.Links[i].Members {
+				if old.NodeID == m.NodeID && old.Addr.WithZone("") != m.Addr.WithZone("") {
+					return fmt.Errorf("the address of %s on link %d cannot change from %s to %s while the link is in use; "+
+						"remove the node and let it join again, or remove and add the link", Name(c, m.NodeID), i, old.Addr, m.Addr)
+				}
+			}
+		}
+	}
+	return nil
+}
 
 func (a *assessor) links() {
 	for i := range a.Next.Links {

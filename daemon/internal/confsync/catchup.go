@@ -116,8 +116,7 @@ func (s *Sync) concludeSwitch() {
 	}
 	s.record.Switch = nil
 	s.dropAlternative()
-	store, record := s.store(), s.record
-	s.write(func() error { return store.Save(record) }, func(error) {}) // repeated after the next start
+	s.saveRecord()
 }
 
 // Receive handles a message from outside the ring.

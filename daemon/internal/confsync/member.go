@@ -195,9 +195,9 @@ func (s *Sync) undo(t *transaction, r *confapi.Response) {
 	if r.Outcome != confapi.Uncertain {
 		s.record.Switch = t.previous
 	}
-	record := s.record
 	s.write(func() error {
 		t.store.Discard()
-		return t.store.Save(record)
-	}, func(error) {}) // the record on the disk only promises more
+		return nil
+	}, func(error) {})
+	s.saveRecord()
 }

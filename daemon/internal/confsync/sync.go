@@ -64,6 +64,7 @@ type Sync struct {
 	file       runningFile
 	record     conffiles.Record
 	recordErr  error
+	saveAlarm  clock.Alarm
 	latest     confapi.Entry // the author and summary of record.Installed
 	enabled    bool          // as of the last look at the disk
 	loading    bool
@@ -94,7 +95,7 @@ type runningFile struct {
 func New(env Env) *Sync {
 	s := &Sync{env: env, self: totem.NodeID(env.Config().NodeID), loading: true}
 	s.peers = map[totem.NodeID]*peer{}
-	s.alarm = env.Turns.NewAlarm(s.tick)
+	s.alarm, s.saveAlarm = env.Turns.NewAlarm(s.tick), env.Turns.NewAlarm(s.retrySave)
 	env.Turns.Next(s.load)
 	return s
 }
@@ -157,6 +158,24 @@ func (s *Sync) write(work func() error, done func(error)) {
 	})
 	if len(s.jobs) == 1 {
 		s.jobs[0]()
+	}
+}
+
+// saveRecord retries until it succeeds, because the old record may have a key that is no longer in use.
+func (s *Sync) saveRecord() {
+	store, record := s.store(), s.record
+	s.write(func() error { return store.Save(record) }, func(err error) {
+		if err != nil {
+			s.saveAlarm.Set(s.env.Turns.Now().Add(maxBackoff))
+		}
+	})
+}
+
+func (s *Sync) retrySave() {
+	if s.idle() && !s.retired {
+		s.saveRecord()
+	} else {
+		s.saveAlarm.Set(s.env.Turns.Now().Add(maxBackoff))
 	}
 }
 

@@ -46,7 +46,8 @@ func checkStart(cfg *config.Config, m *icmap.Map) (findings []string, err error)
 	if err != nil {
 		findings = append(findings, err.Error()) // the daemon starts, and a new node has no device yet
 	}
-	return append(findings, strings.Split(strings.TrimSpace(text.String()), "\n")...), nil
+	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
+	return append(findings, lines[1:]...), nil // the first is the failure detection time
 }
 
 // stopUnit lets systemd stop Pacemaker first, which moves its resources away.
