@@ -327,6 +327,9 @@ var Schema = []Key{
 	{Name: "nodelist.node.N.quorum_votes", Type: u32, Default: "1", Help: `
 		Votes of the node. Give 0 to a node that must not affect quorum. More than 1 favours the partition that contains
 		the node, but makes its failure more costly and disables last_man_standing.`},
+	{Name: "nodelist.node.N.pending", Type: str, Help: `
+		Marks a node that corosyncctl(8) is adding or removing, so that an interrupted command can be repeated. The daemon
+		ignores the key.`},
 
 	{Name: "quorum.provider", Type: str, Reload: Fixed, Help: `
 		Component that decides which partition is quorate: corosync_votequorum, or the name of a custom provider (see

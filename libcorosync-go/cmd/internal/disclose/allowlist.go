@@ -41,7 +41,7 @@ var allowlist = []struct {
 	{scalar, `totem\.interface(\.\d+)?`, `linknumber ringnumber broadcast mcastport ttl knet_(link_priority|pong_count|transport)
 		knet_ping_(interval|timeout|precision)`},
 	{scalar, `nodelist`, `local_node_pos`},
-	{word, `nodelist\.node(\.\d+)?`, `name ring\d_addr`},
+	{word, `nodelist\.node(\.\d+)?`, `name ring\d_addr pending`},
 	{scalar, `nodelist\.node(\.\d+)?`, `nodeid quorum_votes`},
 	{word, `quorum`, `provider device\.model device\.net\.host`},
 	{scalar, `quorum`, `provider_timeout expected_votes(_tracking)? two_node (cancel_)?wait_for_all last_man_standing(_window)?
