@@ -142,6 +142,7 @@ func TestJoinResumesAfterTheInviterDied(t *testing.T) {
 
 func TestJoinProtectsAnotherCluster(t *testing.T) {
 	c := newCluster(t, netns.Options{Nodes: 2, Listed: 1})
+	c.sh(2, 0, "cd /var/lib/corosync && mkdir config && mount -t tmpfs history config") // cannot be renamed
 	c.ctl(2, done, "init --name lab system.sched_rr=no")
 	for i := range 4 { // its revision exceeds that of the other cluster
 		c.ctl(2, done, fmt.Sprint("config set other.key=", i))

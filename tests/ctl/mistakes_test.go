@@ -70,7 +70,7 @@ func forgottenNode(c cluster) {
 }
 
 func wrongAddress(c cluster) {
-	c.ctl(1, refused, "config set node.n3.ring0_addr=10.77.0.33", "corosyncctl: .*addr")
+	c.ctl(1, refused, "config set node.n3.ring0_addr=10.77.0.33", "corosyncctl: .*addr", "corosyncctl: .*n3")
 	c.ctl(1, needsForce, addLink+"3", "n3: .*10.78.0.33.*no interface")
 	c.ctl(4, refused, c.invite(1)+" --link 10.77.0.44", "10.77.0.44 is not an address of this node")
 }

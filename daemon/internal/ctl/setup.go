@@ -114,7 +114,7 @@ func (u *setup) install(text, key []byte, forget bool) error {
 	stateDir := cmp.Or(value(text, "system.state_dir"), config.DefaultStateDir)
 	err := cmp.Or(os.MkdirAll(stateDir, 0o755), os.MkdirAll(filepath.Dir(value(text, "logging.logfile")), 0o755))
 	if err == nil && forget {
-		err = u.backup.MoveAside(filepath.Join(stateDir, "config"))
+		err = u.backup.Empty(filepath.Join(stateDir, "config"))
 	}
 	if path := keyPath(text); err == nil && path != "" {
 		err = u.backup.Replace(path, key, 0o400)

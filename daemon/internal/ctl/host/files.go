@@ -2,13 +2,13 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 )
 
 // Exists reports whether there is anything at a path.
@@ -34,11 +34,15 @@ func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	if err := os.Rename(f.Name(), path); err != nil {
 		return err
 	}
-	dir, err := os.Open(filepath.Dir(path))
+	return flush(filepath.Dir(path))
+}
+
+func flush(path string) error {
+	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(dir.Sync(), dir.Close())
+	return cmp.Or(f.Sync(), f.Close())
 }
 
 // Backup replaces files, keeps each predecessor as NAME.before.N, and can restore them.
@@ -50,45 +54,72 @@ type Backup struct {
 
 // Replace writes a file. A crash leaves the old or the new content at the path.
 func (b *Backup) Replace(path string, data []byte, mode fs.FileMode) error {
-	if err := b.keep(path, os.Link); err != nil {
-		return err
+	undo := func() error { return os.RemoveAll(path) }
+	if Exists(path) {
+		kept, err := b.keep(path, path)
+		if err != nil {
+			return err
+		}
+		undo = func() error { return os.Rename(kept, path) }
 	}
+	b.undo = append(b.undo, undo)
 	return WriteFile(path, data, mode)
 }
 
-// MoveAside frees a path. Restore also deletes what is created there later.
-func (b *Backup) MoveAside(path string) error { return b.keep(path, os.Rename) }
-
-// Empty replaces a directory, if it has entries, with an empty one of the same owner and mode.
+// Empty deletes the entries of a directory, if it exists. Restore also deletes later ones. The directory itself stays,
+// because it cannot be renamed if it is a mount point or on overlayfs.
 func (b *Backup) Empty(dir string) error {
-	if entries, _ := os.ReadDir(dir); len(entries) == 0 {
-		return nil
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
+		kept, err := b.keep(dir, dir+"/.")
+		if err != nil {
+			return err
+		}
+		b.undo = append(b.undo, func() error {
+			if err := copyAll(kept+"/.", dir); err != nil {
+				return err
+			}
+			return os.RemoveAll(kept)
+		})
 	}
-	var st syscall.Stat_t
-	if err := syscall.Stat(dir, &st); err != nil {
-		return &fs.PathError{Op: "stat", Path: dir, Err: err}
-	}
-	if err := b.MoveAside(dir); err != nil {
-		return err
-	}
-	return cmp.Or(os.Mkdir(dir, 0o700), os.Chown(dir, int(st.Uid), int(st.Gid)), os.Chmod(dir, fs.FileMode(st.Mode).Perm()))
+	b.undo = append(b.undo, func() error { return removeEntries(dir) })
+	return removeEntries(dir)
 }
 
-func (b *Backup) keep(path string, save func(from, to string) error) error {
-	if !Exists(path) {
-		b.undo = append(b.undo, func() error { return os.RemoveAll(path) })
+func removeEntries(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if os.IsNotExist(err) {
 		return nil
 	}
+	for _, e := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+	}
+	return err
+}
+
+// keep copies source to the first free name for a predecessor of path.
+func (b *Backup) keep(path, source string) (string, error) {
 	kept := path
 	for n := 1; Exists(kept); n++ {
 		kept = fmt.Sprintf("%s.before.%d", path, n)
 	}
-	if err := save(path, kept); err != nil {
-		return err
+	if err := copyAll(source, kept); err != nil {
+		return "", errors.Join(err, os.RemoveAll(kept))
 	}
 	b.Kept = append(b.Kept, kept)
-	b.undo = append(b.undo, func() error { return cmp.Or(os.RemoveAll(path), os.Rename(kept, path)) })
-	return nil
+	return kept, nil
+}
+
+// copyAll copies durably, with owners, modes and security labels.
+func copyAll(from, to string) error {
+	if _, err := run(context.Background(), "cp", "-a", "--", from, to); err != nil {
+		return err
+	}
+	return filepath.WalkDir(to, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || !e.IsDir() && !e.Type().IsRegular() {
+			return err
+		}
+		return flush(path)
+	})
 }
 
 // Restore undoes all replacements.

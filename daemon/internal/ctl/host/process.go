@@ -31,7 +31,6 @@ func Program(name string) string {
 // run returns the output of a command, which is also part of any error.
 func run(ctx context.Context, argv ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, Program(argv[0]), argv[1:]...)
-	cmd.Dir = "/"
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C is for the caller to handle
 	out, err := cmd.CombinedOutput()
 	if out = bytes.TrimSpace(out); err != nil {
