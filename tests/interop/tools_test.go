@@ -263,7 +263,7 @@ const optionLines = `
 	corosync-keygen -k /nonexistent/key
 	corosync-keygen -k /
 	rm -f /tmp/k; corosync-keygen -l -k /tmp/k; echo $?; stat -c '%a %s' /tmp/k; rm -f /tmp/k
-	rm -f /tmp/k; corosync-keygen --size 4096 --key-file=/tmp/k extra; stat -c '%a %s' /tmp/k; corosync-keygen -k /tmp/k; stat -c '%a %s' /tmp/k; rm -f /tmp/k
+	rm -f /tmp/k; corosync-keygen --size 4096 --key-file=/tmp/k extra; stat -c '%a %s' /tmp/k; corosync-keygen -k /tmp/k; stat -c '%a %s' /tmp/k; rm -f /tmp/k /tmp/k.old.1
 	rm -f /tmp/k; corosync-keygen -r /dev/zero -s 128 -k /tmp/k; od -An -tx1 /tmp/k; rm -f /tmp/k
 	rm -f /tmp/k; corosync-keygen -r /dev/random -k /tmp/k; rm -f /tmp/k
 	POSIXLY_CORRECT=1 corosync-keygen x -h; rm -f /tmp/k

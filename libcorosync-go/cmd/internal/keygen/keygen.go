@@ -86,7 +86,7 @@ func Run(_ context.Context, env *tool.Env) int {
 	if !gather(env, key, random) {
 		return failOptions
 	}
-	return write(env, file, key)
+	return keepAndWrite(env, file, key)
 }
 
 // gather fills key; false after a message. The random device may give less than
@@ -122,7 +122,7 @@ func gather(env *tool.Env, key []byte, random string) bool {
 
 // write stores the key so that only its owner can read it.
 func write(env *tool.Env, file string, key []byte) int {
-	f, err := os.OpenFile(file, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
+	f, err := os.OpenFile(file, os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		env.Errorf("%s: Could not create %s: %s\n", path.Base(env.Program), file, tool.Strerror(err))
 		return failCreate
@@ -133,7 +133,7 @@ func write(env *tool.Env, file string, key []byte) int {
 		return failMode
 	}
 	env.Printf("Writing corosync key to %s.\n", file)
-	if _, err := f.Write(key); err != nil {
+	if err := overwrite(f, key); err != nil {
 		env.Errorf("%s: Could not write %s: %s\n", path.Base(env.Program), file, tool.Strerror(err))
 		return failWrite
 	}
