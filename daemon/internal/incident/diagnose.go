@@ -96,6 +96,7 @@ func (d *diagnosis) whyLeft(node uint32) verdict {
 	// A node that is cut off loses its relay too, so the relay must have a cause of its own.
 	relayFailed := func(f *fact) bool {
 		_, failed := d.apply(slices.Concat(endRules, hostRules), about(f.Via))
+		failed = failed || !has(d.Basis.Before, f.Via) // it left one ring earlier
 		return failed && d.crosses(f) && (f.Node == node || f.Peer == node)
 	}
 	if found := d.match(factRelayLost, relayFailed); len(found) > 0 {
@@ -164,7 +165,7 @@ func (d *diagnosis) network(accounted bool) verdict {
 			return s.Peer == f.Node && s.Millis > f.Millis+d.Basis.Token/2 && !short(s.Node)
 		})
 	})
-	if len(frozen) > 0 {
+	if len(frozen) > 0 && !d.endedEarly() {
 		return verdict{cause: ipcmsg.CausePause, facts: frozen}
 	}
 	// Both ends were running, and neither received from the other.
@@ -175,6 +176,15 @@ func (d *diagnosis) network(accounted bool) verdict {
 		return verdict{cause: ipcmsg.CausePartition, facts: mutual}
 	}
 	return verdict{cause: ipcmsg.CauseUnknown}
+}
+
+// endedEarly reports whether something else explains a short outage: a node has exited, or a relay was lost. The node
+// with the short outage may not have received that announcement itself.
+func (d *diagnosis) endedEarly() bool {
+	early := []factKind{factStopped, factStaleConfig, factCrashed, factFatal, factLeft, factKilled}
+	return slices.ContainsFunc(d.all, func(f fact) bool {
+		return slices.Contains(early, f.Kind) || f.Kind == factRelayLost && !has(d.Basis.Reported, f.Via) && f.Via != d.self
+	})
 }
 
 // brokenPaths returns the silent paths to a node that a third one, on the prober's side, kept reaching.

@@ -114,3 +114,28 @@ func TestLossIsBlamedOnTheQuarantinedEnds(t *testing.T) {
 		t.Error(rec.Summary)
 	}
 }
+
+// Nodes 1 and 2 depend on node 3, which stops. Node 2 gives up the ring early, which is no sign of a pause.
+func TestStoppedRelayIsNoPause(t *testing.T) {
+	lost := fact{Kind: factRelayLost, Node: 1, Peer: 2, Via: 3}
+	for name, x := range map[string]struct {
+		before []uint32
+		fact   fact
+		want   string
+	}{
+		"it left one ring earlier":   {[]uint32{1, 2}, lost, ipcmsg.CauseRelayLost},
+		"its LEAVE was lost":         {[]uint32{1, 2, 3}, lost, ipcmsg.CausePartition},
+		"the relay was not recorded": {[]uint32{1, 2, 3}, fact{Kind: factStopped, Node: 3}, ipcmsg.CausePartition},
+	} {
+		rec := &record{Basis: basis{Before: x.before, Token: 1000, Reported: []uint32{2}, Others: []fact{
+			x.fact, {Kind: factFrozen, Node: 2, Millis: 200},
+			{Kind: factSilent, Node: 1, Peer: 2, Millis: 3000}, {Kind: factSilent, Node: 2, Peer: 1, Millis: 3000},
+		}}}
+		for _, id := range x.before[1:] {
+			rec.Left = append(rec.Left, ipcmsg.Departure{Node: id})
+		}
+		if rec.revise(1, testName); rec.Left[0].Cause != x.want {
+			t.Errorf("%s: %s, want %s", name, rec.Summary, x.want)
+		}
+	}
+}
