@@ -80,9 +80,7 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 		}
 	}
 	if err != nil {
-		reason := strings.NewReplacer("\n", "; ", "\x00", "?").Replace(err.Error())
-		_ = m.SetString(keyReloadError, reason[:min(len(reason), icmap.ValueMaxLen)])
-		_ = m.SetInt32(keyReloadStatus, statusInvalid)
+		SetRefusal(m, err)
 		return nil, ErrReload
 	}
 	const totemFlag, flag = "config.totemconfig_reload_in_progress", "config.reload_in_progress"
@@ -97,6 +95,19 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 	_ = m.SetUint8(totemFlag, 0)
 	_ = m.SetUint8(flag, 0)
 	return p.config, nil
+}
+
+// SetRefusal publishes in m that the last reload has failed, and why.
+func SetRefusal(m *icmap.Map, cause error) {
+	reason := strings.NewReplacer("\n", "; ", "\x00", "?").Replace(cause.Error())
+	_ = m.SetString(keyReloadError, reason[:min(len(reason), icmap.ValueMaxLen)])
+	_ = m.SetInt32(keyReloadStatus, statusInvalid)
+}
+
+// Refusal returns that reason, or "" if the last reload has succeeded.
+func Refusal(m *icmap.Map) string {
+	reason, _ := m.GetString(keyReloadError)
+	return reason
 }
 
 // reloadPlan is a validated candidate.

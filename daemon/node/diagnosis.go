@@ -55,6 +55,10 @@ type diagnosis struct {
 	mutes    *mute.Table
 	exit     wire.Departure
 	reloaded uint64
+
+	// These share the message service, and work without Env.Diagnosis.
+	reloader *reloader
+	checks   fileChecks
 }
 
 // Their messages have a service number that no engine has. Upstream and earlier releases drop them silently.
@@ -62,6 +66,8 @@ const (
 	serviceDiagnosis = 34
 	execAccount      = 0
 	execMutes        = 1
+	execRekey        = 2
+	execCheckFiles   = 3
 )
 
 func (n *Node) inspector() transport.Inspector {
@@ -81,6 +87,7 @@ func (n *Node) startDiagnosis() {
 
 // resumeDiagnosis reads them off the loop, once the previous process has let go of the node.
 func (n *Node) resumeDiagnosis() {
+	n.reloader() // it must respond to queries
 	d, dir := n.env.Diagnosis, n.config.System.StateDir
 	if d == nil {
 		return
@@ -166,7 +173,7 @@ func (n *Node) multicaster(function uint16) func([]byte) bool {
 
 // deliver takes the messages of multicaster, and ignores all others.
 func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign bool) {
-	if d.recorder == nil || len(msg) < ipcmsg.RequestHeaderSize {
+	if d.reloader == nil || len(msg) < ipcmsg.RequestHeaderSize {
 		return
 	}
 	id := binary.NativeEndian.Uint32(msg)
@@ -175,6 +182,12 @@ func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign
 	}
 	switch body := msg[ipcmsg.RequestHeaderSize:]; {
 	case id>>16 != serviceDiagnosis || group != service.GroupExec:
+	case uint16(id) == execRekey:
+		d.reloader.machine.Receive(from, body)
+	case uint16(id) == execCheckFiles:
+		d.checks.requested++
+		d.reloader.n.serveFileChecks()
+	case d.recorder == nil:
 	case uint16(id) == execAccount:
 		d.recorder.Receive(uint32(from), body)
 	case uint16(id) == execMutes:
@@ -183,6 +196,7 @@ func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign
 }
 
 func (n *Node) diagnoseConfchg(c *totem.Configuration) {
+	n.reloader().confchg(c)
 	if d := &n.diagnosis; d.recorder != nil {
 		n.stats.Rearrange(prefixIncidents, func() { d.recorder.Confchg(c) })
 		if len(c.Joined) > 0 {
@@ -248,6 +262,8 @@ func (n *Node) registerDiagnosis(r *stats.Registry) {
 	r.Register(prefixDaemon, func(o *stats.Out) {
 		o.String("version", n.env.Diagnosis.Version)
 		o.Uint64("reloads", n.diagnosis.reloaded)
+		o.Uint64("checks_requested", n.diagnosis.checks.requested)
+		o.Uint64("checks_served", n.diagnosis.checks.served)
 	})
 	if t, ok := n.transport.(*knet.Transport); ok {
 		r.Register(prefixLinks, func(o *stats.Out) {

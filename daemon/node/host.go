@@ -1,7 +1,6 @@
 package node
 
 import (
-	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -17,23 +16,10 @@ func (h host) Shutdown(reason string) { h.Node.Shutdown(reason) }
 // Exit ends the process at once.
 func (h host) Exit(status int) { h.exit(status) }
 
-// Reload reads the file on another goroutine and applies it on this one.
+// Reload reads the file on another goroutine and applies it on this one. A change of the encryption is over when done is
+// called, so no phase messages have to follow.
 func (h host) Reload(done func(changedCrypto bool, err error)) {
-	n := h.Node
-	err := n.readConfig(func(candidate *config.Candidate) {
-		next, err := candidate.Commit(n.db, n.config, n.env.Logs.Logger("CFG"), n.apply)
-		changed := err == nil && !next.Crypto.Equal(&n.config.Crypto)
-		if err == nil {
-			n.config = next
-		}
-		n.diagnosis.reloaded++
-		n.inspect()
-		done(changed, err)
-	})
-	if err != nil {
-		n.log.Errorf("%v", err) // the start has taken it
-		done(false, err)
-	}
+	h.reloader().request(func(err error) { done(false, err) })
 }
 
 // CryptoPhase makes a step of a change of the encryption. Only knet encrypts.

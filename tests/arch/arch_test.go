@@ -66,7 +66,7 @@ var layers = []struct {
 	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit", "daemon/internal/readonly"}},
 	{paths: []string{"daemon/internal/statefile", "daemon/internal/conffiles", "daemon/internal/confplan"}},
 	{paths: []string{"daemon/internal/confsync"}},
-	{paths: []string{"daemon/internal/incident", "daemon/internal/mute"}},
+	{paths: []string{"daemon/internal/incident", "daemon/internal/mute", "daemon/internal/rekey"}},
 	{paths: []string{"daemon/service"}, among: true},
 	{paths: []string{"daemon/syncengine", "daemon/stats"}},
 	{paths: []string{"daemon/service/servicetest"}}, // a ring of engines for their tests

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/tests/history"
 )
 
 // NewAdministeredPlan is a plan of NewPlan in which somebody changes the links, the key and the list of nodes while all else goes wrong.
@@ -77,8 +80,27 @@ func (c *Cluster) write() {
 	}
 }
 
-// outdated reports whether a daemon has not read its file as it is now.
-func (h *host) outdated() bool { return h.up() && h.read != h.conf }
+// outdated reports whether a daemon has not read its file as it is now, or has not activated the key in it.
+func (h *host) outdated() bool {
+	return h.up() && (h.read != h.conf || h.c.rekeyed() && (h.proc.node.Reloading() || !h.hasKeyOfFile()))
+}
+
+// rekeyed reports whether the run has changed the key. A reload can then wait for a lost member, and fail.
+func (c *Cluster) rekeyed() bool { return c.faults["change key"] > 0 }
+
+// recordLateReloads tells the checker when a reload is applied. Behind a vote on a key, that is long after its request.
+func (p *proc) recordLateReloads() {
+	_, _ = p.db.TrackNow("config.reload_in_progress", icmap.EventAny, func(icmap.Event, string, icmap.Value, icmap.Value) {
+		if p.c.rekeyed() {
+			p.record(history.LifeReload)
+		}
+	})
+}
+
+func (h *host) hasKeyOfFile() bool {
+	key, err := h.proc.db.GetString("totem.key")
+	return strings.Contains(h.conf, " key: "+key) == (err == nil)
+}
 
 // listed reports whether a daemon is in the file that it has read. Another one is not replaced: the next daemon would refuse the file, and the
 // old one goes on.
@@ -94,6 +116,9 @@ func (c *Cluster) informed() bool {
 		all = false
 		if h.asked < c.world.Now() {
 			h.asked = c.world.Now().Add(askAgain)
+			if c.rekeyed() && h.proc.node.Reloading() { // a flood of requests would hold up the votes
+				h.asked = c.world.Now().Add(c.bound() / 8)
+			}
 			c.askReload(h, false)
 		}
 	}

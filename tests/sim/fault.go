@@ -403,6 +403,8 @@ func (c *Cluster) askReload(h *host, broken bool) {
 			c.violate("ipc", "%v: reload: %v", h, err)
 		case broken:
 			// Another fault may have written the file again meanwhile.
+		case r.Error == cserr.InvalidParam && c.rekeyed():
+			// A member may have missed the request. Settle requires that a later reload activates the key.
 		case r.Error != cserr.OK && r.Error != cserr.TryAgain && c.faults["reload a broken file"] == 0:
 			c.violate("reload", "%v: reload answered with %v", h, r.Error)
 		}

@@ -52,6 +52,8 @@ type host struct {
 	diskErr error  // the disk refuses to write
 	// diskTime is how long a write takes.
 	diskTime time.Duration
+	// readTime is how long it takes to read the configuration.
+	readTime time.Duration
 
 	slots   []*slot
 	nextPID uint32
@@ -157,6 +159,7 @@ func (h *host) boot() {
 		err = p.node.Start()
 	}
 	if err == nil {
+		p.recordLateReloads()
 		p.spy = &spy{p: p}
 		err = p.node.Router().Load(p.spy)
 	}
@@ -190,7 +193,7 @@ func (p *proc) env() node.Env {
 		Turns: p.turns, Net: p.net, Wire: p.plug, Logs: c.logs(h), Files: machine{h},
 		Rand: rand.New(rand.NewSource(c.rnd.Int64())), Store: p.ringStore(),
 		Barrier: barrier{h}, Sampler: idle{}, Platform: wdNone{},
-		Offload:   func(work, then func()) { work(); p.loop.Next(then) },
+		Offload:   p.offload,
 		Endpoints: p, Wall: c.wall, Check: invariants && c.services == nil, StartSeq: c.Plan.StartSeq,
 		OnReady: func() { p.greets = true; p.loop.Next(p.ready) },
 		CRules:  h.cRules, Buggify: c.buggify(),
@@ -204,6 +207,14 @@ func (p *proc) env() node.Env {
 		m.Env(h, &env)
 	}
 	return env
+}
+
+func (p *proc) offload(work, then func()) {
+	if work(); p.h.readTime > 0 {
+		p.loop.After(p.h.readTime, then)
+	} else {
+		p.loop.Next(then)
+	}
 }
 
 // ready is called when the daemon admits clients.

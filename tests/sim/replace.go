@@ -107,6 +107,7 @@ func (p *proc) succeed(saved *handover.State) {
 		if err = n.node.Router().Load(n.spy); err == nil {
 			n.node.Hand(s)
 			err = s.Finish()
+			n.recordLateReloads()
 		}
 	}
 	if err != nil {

@@ -96,6 +96,9 @@ func (e *Engine) execCryptoReconfig(from totem.NodeID, msg []byte, foreign bool)
 		return
 	}
 	if from != e.api.NodeID() {
+		if h, ok := e.api.Host().(interface{ PeerSwitchedCrypto() }); ok && m.Phase == ipcmsg.CfgCryptoPhaseActivate {
+			h.PeerSwitchedCrypto()
+		}
 		return
 	}
 	e.api.Log().Debugf("Crypto reconfiguration phase %d", m.Phase)

@@ -59,7 +59,8 @@ func examineRejected(cfg *config.Config, rejected map[uint32]string) []finding {
 	}
 	return []finding{{"config-mismatch", fmt.Sprintf("packets from %s are rejected: %s", strings.Join(names, ", "), rejected[ids[0]]),
 		"The network works, but these nodes cannot form a ring together.",
-		"Compare sha256sum /etc/corosync/authkey and corosync.conf on both sides. Copy the right files, then restart corosync on the node that differed."}}
+		"Run corosyncctl invite on a member of the cluster, then the corosyncctl join command that it prints on the excluded node. " +
+			"Or copy the key (/etc/corosync/authkey) and corosync.conf from a member to that node, and restart corosync there."}}
 }
 
 func nodeName(cfg *config.Config, id uint32) string {

@@ -70,7 +70,8 @@ var allowlist = []struct {
 	{scalar, `cfg`, `shutdown_timeout`},
 	{scalar, `config`, `(totemconfig_)?reload_in_progress reload_status`},
 	{message, `config`, `reload_error_message`},
-	{message, `internal_configuration|runtime\.(config|services|totem)`, `.+`}, // no client can write these
+	{secret, `config`, `reload_warnings check_(obstacles|notes|refusal|crypto)`}, // they may quote the file
+	{message, `internal_configuration|runtime\.(config|services|totem)`, `.+`},   // no client can write these
 	{message, `runtime\.components`, `result [\w-]+\.(state|program|version|pid|restarts|problem|unloading)`},
 	{message, `runtime\.replace`, `status services pending config_status`},
 	{message, `runtime`, `findings\.[a-z-]+ members\.\d+\.ip`},
