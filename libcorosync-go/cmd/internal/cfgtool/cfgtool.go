@@ -76,6 +76,8 @@ type run struct {
 	override func(ctx context.Context, service string) error
 	// operands are what is not an option: a program, or a service and perhaps its program.
 	operands []string
+	// printed are the local messages about a reload, which the report of the members does not repeat.
+	printed []string
 }
 
 // Run executes the tool and returns its exit code.
@@ -177,13 +179,20 @@ func (r *run) reload(ctx context.Context) int {
 	defer c.Close()
 	peers := watchReloads(ctx)
 	defer peers.close()
+	if conflicts := peers.preflight(ctx); len(conflicts) > 0 {
+		r.Sayf("%s\n", strings.Join(conflicts, "\n"))
+		r.Errorf("No node has reloaded, because the new encryption settings would split the cluster. Correct the files and reload again.\n")
+		return tool.Failure
+	}
 	if err := c.Reload(ctx); err != nil {
 		r.Errorf("Could not reload configuration. Error %s\n", tool.Text(err))
 		if cserr.From(err) == cserr.InvalidParam {
 			r.reloadErrors(ctx)
+			r.reportOthers(ctx, peers)
 		}
 		return tool.Code(err)
 	}
+	defer r.warn(ctx, peers)
 	if failures := peers.failures(ctx); len(failures) > 0 {
 		r.Sayf("%s\n", strings.Join(failures, "\n"))
 		r.Errorf("Not all nodes have reloaded their configuration. Correct their files and reload again.\n")
@@ -205,6 +214,7 @@ func (r *run) reloadErrors(ctx context.Context) int {
 	if err != nil {
 		return tool.Success
 	}
+	r.printed = append(r.printed, tool.Printable(text))
 	r.Sayf("ERROR from reload: %s - see syslog for more information\n", tool.Printable(text))
 	r.Errorf("Errors in applying config, corosync.conf might not match the running system\n")
 	return tool.Failure

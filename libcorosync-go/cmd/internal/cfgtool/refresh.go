@@ -56,6 +56,7 @@ func (r *run) reloadIfChanged(ctx context.Context) int {
 	verdict, needRestart, _ := strings.Cut(strings.TrimPrefix(result, "done: "), " ")
 	if needRestart != "" {
 		r.say("warning: these changes need a restart: " + needRestart)
+		r.printed = append(r.printed, "these changes need a restart: "+needRestart)
 	}
 	if verdict == "unchanged" {
 		r.say("The configuration needs no reload")

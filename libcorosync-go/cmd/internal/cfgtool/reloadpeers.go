@@ -1,7 +1,6 @@
 package cfgtool
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/filecheck"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 )
@@ -17,6 +16,7 @@ import (
 const (
 	keyReloads     = "stats.daemon.reloads"
 	keyReloadError = "config.reload_error_message"
+	keyWarnings    = "config.reload_warnings"
 	// peerReloadTimeout allows for a slow resolver on another node.
 	peerReloadTimeout = 40 * time.Second
 	queryTimeout      = 5 * time.Second
@@ -28,6 +28,11 @@ type peerReloads struct {
 	// before is the reload count of each member that has not reloaded yet.
 	before map[uint32]string
 	names  map[uint32]string
+	// votes are the responses to votePatterns before the reload.
+	votes map[uint32]view.View
+	// mixed says that a member activates a new key without a vote.
+	mixed    bool
+	warnings messages
 }
 
 // watchReloads is called before the request. It returns nil if the local daemon cannot query its peers.
@@ -38,9 +43,14 @@ func watchReloads(ctx context.Context) *peerReloads {
 	if err != nil {
 		return nil
 	}
-	p := &peerReloads{nodes: nodes, before: map[uint32]string{}, names: map[uint32]string{}}
-	views, _ := nodes.Ask(ctx, keyReloads, "nodelist.node.*.nodeid", "nodelist.node.*.name") // the reload itself reports a dead daemon
+	p := &peerReloads{nodes: nodes, before: map[uint32]string{}, names: map[uint32]string{}, votes: map[uint32]view.View{}}
+	views, _ := nodes.Ask(ctx, votePatterns...) // the reload itself reports a dead daemon
 	for _, v := range views {
+		p.votes[v.Node] = v
+	}
+	views, _ = nodes.Ask(ctx, keyReloads, filecheck.KeyRequested, "nodelist.node.*.nodeid", "nodelist.node.*.name")
+	for _, v := range views {
+		p.mixed = p.mixed || !v.Alone && len(views) < len(v.Members) || v.Keys[filecheck.KeyRequested] == ""
 		if count, ok := v.Keys[keyReloads]; ok {
 			p.before[v.Node] = count
 		}
@@ -71,25 +81,28 @@ func (p *peerReloads) forgetAbsent(v view.View) {
 }
 
 // failures waits for the members' results, and describes each reload that failed or did not finish.
-func (p *peerReloads) failures(ctx context.Context) (lines []string) {
+func (p *peerReloads) failures(ctx context.Context) []string {
 	if p == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peerReloadTimeout)
 	defer cancel()
+	var failed messages
 	report := func(node uint32, text string) {
-		name := cmp.Or(p.names[node], fmt.Sprint("node ", node))
-		lines = append(lines, tool.Printable(fmt.Sprintf("ERROR from reload on %s: %s", name, text)))
+		failed.add(node, text)
 		delete(p.before, node)
 	}
 	for len(p.before) > 0 {
-		views, err := p.nodes.Ask(ctx, keyReloads, keyReloadError, "nodelist.node.*.nodeid")
+		views, err := p.nodes.Ask(ctx, keyReloads, keyReloadError, keyWarnings, "nodelist.node.*.nodeid")
 		for _, v := range views {
 			if before, waiting := p.before[v.Node]; !waiting || v.Keys[keyReloads] == before {
 				continue
 			}
 			if reason := v.Keys[keyReloadError]; reason != "" {
 				report(v.Node, reason)
+			}
+			for _, line := range filecheck.Lines(v.Keys[keyWarnings]) {
+				p.warnings.add(v.Node, line)
 			}
 			delete(p.before, v.Node)
 		}
@@ -102,5 +115,5 @@ func (p *peerReloads) failures(ctx context.Context) (lines []string) {
 			}
 		}
 	}
-	return lines
+	return p.format(failed, "ERROR from reload on %s: %s")
 }

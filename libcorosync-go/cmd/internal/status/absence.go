@@ -30,11 +30,12 @@ func (n *Node) stopped() bool { return n.LeftAt != nil && ipcmsg.Planned(n.LeftC
 
 // absenceAdvice is what to do about a missing node, by the cause of its departure.
 var absenceAdvice = map[string]string{
-	ipcmsg.CauseCleanStop:        "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
-	ipcmsg.CauseDaemonExit:       "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
-	ipcmsg.CauseAdminRemoval:     "Start corosync there again, or remove the node from the nodelist.",
-	ipcmsg.CauseDaemonCrash:      "Start corosync there again. Its log and corosync-blackbox show why it died.",
-	ipcmsg.CauseConfigMismatch:   "Copy the current corosync.conf and authkey to that node, and restart corosync there.",
+	ipcmsg.CauseCleanStop:    "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
+	ipcmsg.CauseDaemonExit:   "Start corosync there when the maintenance is over, or remove the node from the nodelist.",
+	ipcmsg.CauseAdminRemoval: "Start corosync there again, or remove the node from the nodelist.",
+	ipcmsg.CauseDaemonCrash:  "Start corosync there again. Its log and corosync-blackbox show why it died.",
+	ipcmsg.CauseConfigMismatch: "Run corosyncctl invite on a member and the printed corosyncctl join on the excluded node, " +
+		"or copy the current corosync.conf and authkey to it and restart corosync there.",
 	ipcmsg.CausePartialPartition: "Restore the paths that corosync-status --incidents names.",
 	ipcmsg.CausePacketLoss:       "Check the error counters of its interfaces (ip -s link) and of the switch.",
 	ipcmsg.CauseUnreliable:       "Check its cables, switch ports and load. It rejoins by itself once it responds reliably.",

@@ -115,7 +115,9 @@ func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON bool) erro
 		if ids, unknown = c.resolve(nodes); len(ids) == 0 {
 			ids = []uint32{c.Here}
 		}
-		verdict = c.okToStop(ids)
+		if verdict = c.okToStop(ids); unknown == nil {
+			r.checkRestart(ctx, c, verdict)
+		}
 		return unknown != nil || verdict.OK
 	})
 	if err = errors.Join(err, unknown); err != nil {

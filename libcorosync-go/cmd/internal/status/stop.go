@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/filecheck"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
 )
 
@@ -20,7 +21,10 @@ type StopVerdict struct {
 }
 
 // stopPatterns are the keys that the answer needs.
-var stopPatterns = []string{"runtime.components.*.state", "service.*.durable", "runtime.votequorum.atb_type", "runtime.votequorum.*est_node_id"}
+var stopPatterns = []string{
+	"runtime.components.*.state", "service.*.durable", "runtime.votequorum.atb_type", "runtime.votequorum.*est_node_id",
+	relayPrefix + "*", filecheck.KeyRequested,
+}
 
 // ephemeralServices hold only the state of connected clients.
 var ephemeralServices = []string{"openais_amf", "openais_clm", "openais_lck", "openais_tmr"}
@@ -51,6 +55,7 @@ func (c *Cluster) okToStop(nodes []uint32) *StopVerdict {
 		v.note("It is not a member, so nothing depends on it.")
 	default:
 		c.predictQuorum(v, stay)
+		c.predictPaths(v, stay)
 		c.predictServices(v, stay)
 	}
 	v.OK = len(v.Reasons) == 0
