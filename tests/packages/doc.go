@@ -6,8 +6,8 @@
 // The first run makes the base system and the packages, which takes minutes and needs Debian's package registry.
 // The flag -dist names packages that are already built. Packages of releases are built from the history once, and kept beside
 // the base systems.
-// -tags long adds Debian 11 and 13, other architectures, clusters of three, dnf, failed upgrades, rollbacks, the transitional packages
-// and the manual's tutorial.
+// -tags long adds Debian 11 and 13, other architectures, clusters of three, dnf, failed upgrades, rollbacks, the transitional packages,
+// corosyncctl under Pacemaker, and the manual's tutorial.
 //
 // The package has tests only.
 package packages

@@ -41,6 +41,7 @@ var kinds = map[string]struct{ packages, commands string }{
 	"services":    {packages: "gcc libc6-dev make pkg-config libqb-dev fence-agents"},
 	"upgrade":     {commands: fetchUpgrade},
 	"autopkgtest": {"autopkgtest dpkg-dev", fetchTests},
+	"managers":    {commands: fetchManagers},
 	"manual":      {"openssh-client openssh-server", prepareManual},
 }
 
