@@ -22,7 +22,7 @@ func exampleNodes(t *testing.T) manual.Shell {
 	cluster := netns.New(t, netns.Options{Nodes: 4, Links: 2, Transport: netns.Knet, Daemon: netns.GoDaemon(t)})
 	bin, etc := t.TempDir(), t.TempDir()
 	const tool = "libcorosync-go/cmd/corosync-"
-	installPrograms(t, bin, "daemon/cmd/corosync", tool+"cfgtool", tool+"keygen", tool+"quorumtool", tool+"status")
+	installPrograms(t, bin, "daemon/cmd/corosync", "daemon/cmd/corosyncctl", tool+"cfgtool", tool+"keygen", tool+"quorumtool", tool+"status")
 	packaging, err := filepath.Abs(root + "/packaging")
 	must(t, err)
 	env := []string{"PATH=" + bin + ":/usr/bin:/bin", "NODES=" + etc, "UNITS=" + packaging + "/systemd", "PACKAGING=" + packaging}
@@ -68,15 +68,27 @@ func TestTutorial(t *testing.T) {
 	}
 
 	const printRing, printKey = "corosync-quorumtool -s | grep 'Ring ID'", "sha256sum /etc/corosync/authkey"
-	ring, key := output(t, run, "node1", printRing), output(t, run, "node3", printKey)
-	manual.Read(t, root+"/docs/security.md").Follow(t, run)
-	if now := output(t, run, "node1", printRing); now != ring {
-		t.Errorf("the key rotation changed the membership: %s, was %s", now, ring)
+	ring := output(t, run, "node1", printRing)
+	for _, section := range []string{"Rotating the key", "By hand"} {
+		key := output(t, run, "node3", printKey)
+		manual.Read(t, root+"/docs/security.md").Follow(t, run, section)
+		if output(t, run, "node3", printKey) == key {
+			t.Errorf("%s: node3 has the old key", section)
+		}
 	}
-	if output(t, run, "node3", printKey) == key {
-		t.Error("the key rotation left node3 with the old key")
+	manual.Read(t, root+"/docs/configuration.md").Follow(t, run, "Changing the configuration")
+	output(t, run, "node3", "corosyncctl config history | grep totem.token && ! grep 'token: 5000' /etc/corosync/corosync.conf")
+	if now := output(t, run, "node1", printRing); now != ring {
+		t.Errorf("new keys and settings changed the membership: %s, was %s", now, ring)
 	}
 
 	// node4 gets only the new key, so it can join only if the others use it.
-	manual.Read(t, root+"/docs/nodes.md").Follow(t, run)
+	for _, step := range [][2]string{
+		{"Adding a node", "corosync-quorumtool -s | grep 'Total votes: *4'"},
+		{"Removing a node", "corosync-quorumtool -s | grep 'Expected votes: *3'"},
+		{"Adding a link", "corosync-cfgtool -s -b -i 198.51.100.12 | grep 3n3"},
+	} {
+		manual.Read(t, root+"/docs/nodes.md").Follow(t, run, step[0])
+		output(t, run, "node2", step[1])
+	}
 }

@@ -54,8 +54,9 @@ for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
 	const printStack = "pidof pacemaker-controld; corosync-quorumtool -s | grep 'Ring ID'"
 	before := nodes["node1"].run(printStack)
 	page("security.md").Follow(t, run)
+	page("configuration.md").Follow(t, run, "Changing the configuration")
 	if after := nodes["node1"].run(printStack); after != before {
-		t.Errorf("the key rotation disturbed the cluster:\n%s\nbefore:\n%s", after, before)
+		t.Errorf("new keys and settings disturbed the cluster:\n%s\nbefore:\n%s", after, before)
 	}
 
 	page("install.md").Follow(t, func(node, script string) (string, error) {

@@ -4,10 +4,8 @@
 systemctl() {
 	[ "${!#}" = corosync ] && [ -e "$UNITS/corosync.service" ] || unsupported systemctl "$@"
 	case ${*:1:$#-1} in
-	enable) grep -q '^WantedBy=' "$UNITS/corosync.service" ;;
 	start) corosync ;;
-	stop | 'disable --now') stop_daemon ;;
-	restart) stop_daemon && corosync ;;
+	stop) stop_daemon ;;
 	*) unsupported systemctl "$@" ;;
 	esac
 }

@@ -4,5 +4,6 @@
 //
 //	sh    commands; a first line such as "# On node1, node2" names the nodes that run them
 //	text  lines that the preceding commands must print; those commands are repeated until they do
-//	diff  an edit of corosync.conf on node1
+//
+// "corosyncctl join TOKEN" stands for the command that the last invitation has printed.
 package manual

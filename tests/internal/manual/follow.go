@@ -12,11 +12,8 @@ import (
 	"github.com/corosync-go/corosync/tests/await"
 )
 
-const (
-	confPath = "/etc/corosync/corosync.conf"
-	// outputTimeout covers Pacemaker's first election on a busy machine.
-	outputTimeout = 2 * time.Minute
-)
+// outputTimeout covers Pacemaker's first election on a busy machine.
+const outputTimeout = 2 * time.Minute
 
 // Shell runs a bash script as root on the named node, and returns its combined output.
 type Shell func(node, script string) (string, error)
@@ -25,21 +22,15 @@ type Shell func(node, script string) (string, error)
 // whole page. Each heading must have commands, and each sh block must name its nodes.
 func (p *Page) Follow(t testing.TB, run Shell, sections ...string) {
 	t.Helper()
+	run = pasteInvitations(run)
 	followed := map[string]bool{}
 	for i, block := range p.Blocks {
-		if len(sections) > 0 && !slices.Contains(sections, block.Section) {
+		if block.Language != "sh" || len(sections) > 0 && !slices.Contains(sections, block.Section) {
 			continue
 		}
-		var err error
-		switch block.Language {
-		case "sh":
-			t.Logf("%s, %s:\n%s", p.Path, block.Section, block.Text)
-			err = runBlock(run, block.Text, p.expectedOutput(i))
-			followed[block.Section] = true
-		case "diff":
-			err = editConf(run, block.Text)
-		}
-		if err != nil {
+		t.Logf("%s, %s:\n%s", p.Path, block.Section, block.Text)
+		followed[block.Section] = true
+		if err := runBlock(run, block.Text, p.expectedOutput(i)); err != nil {
 			t.Fatalf("%s, %s: %v", p.Path, block.Section, err)
 		}
 	}
@@ -89,36 +80,4 @@ func hasLines(out, want string) error {
 		rest = rest[at+1:]
 	}
 	return nil
-}
-
-func editConf(run Shell, diff string) error {
-	conf, err := run("node1", "cat "+confPath)
-	if err != nil {
-		return fmt.Errorf("read %s: %w\n%s", confPath, err, conf)
-	}
-	if conf, err = applyDiff(conf, diff); err != nil {
-		return err
-	}
-	quoted := "'" + strings.ReplaceAll(conf, "'", `'\''`) + "'"
-	if out, err := run("node1", "printf %s "+quoted+" >"+confPath); err != nil {
-		return fmt.Errorf("write %s: %w\n%s", confPath, err, out)
-	}
-	return nil
-}
-
-// applyDiff applies one hunk of a unified diff, given without its header.
-func applyDiff(file, hunk string) (string, error) {
-	var before, after string
-	for line := range strings.Lines(hunk) {
-		if line[0] != '+' {
-			before += line[1:]
-		}
-		if line[0] != '-' {
-			after += line[1:]
-		}
-	}
-	if n := strings.Count(file, before); n != 1 {
-		return "", fmt.Errorf("the edit matches %d times:\n%s\nin:\n%s", n, hunk, file)
-	}
-	return strings.Replace(file, before, after, 1), nil
 }

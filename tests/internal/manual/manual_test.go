@@ -39,17 +39,6 @@ func TestHasLines(t *testing.T) {
 	}
 }
 
-func TestApplyDiff(t *testing.T) {
-	if got, err := applyDiff("a\nb\nc\n", " a\n-b\n+x\n+y\n"); err != nil || got != "a\nx\ny\nc\n" {
-		t.Errorf("got %q, %v", got, err)
-	}
-	for _, file := range []string{"b\n", "a\na\n"} {
-		if _, err := applyDiff(file, " a\n+x\n"); err == nil {
-			t.Errorf("an edit applied to %q without a unique match", file)
-		}
-	}
-}
-
 func TestRunBlockReportsFailures(t *testing.T) {
 	failOnNode2 := func(node, _ string) (string, error) {
 		if node == "node2" {
