@@ -12,6 +12,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/release"
 )
 
 func (l *incidentLab) ours() []*Node {
@@ -178,6 +179,13 @@ var causes = []struct {
 		}
 	}},
 	{"wrong key", ipcmsg.CauseConfigMismatch, true, func(l *incidentLab, n *Node) {
+		if n.Daemon.Name != "c" { // this release would refuse to activate the key
+			n.Exec(l.cfgtool, "--replace", release.Program(l.T(), release.Third, "daemon/cmd/corosync"))
+			defer func() {
+				l.WaitRing(patience)
+				n.Exec(l.cfgtool, "--replace", n.Daemon.Path)
+			}()
+		}
 		l.setKey(n, "x")
 		l.Node(l.others(n)[0]).Exec(l.cfgtool, "-R")
 		l.waitGone(n)
