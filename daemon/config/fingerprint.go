@@ -10,8 +10,13 @@ import (
 )
 
 // Fingerprint returns CIPHER/HASH/DIGEST, which is equal on nodes that can read each other's packets, and is no secret.
-// The digest is a truncated HMAC. A plain hash would be the MAC key itself, because HMAC hashes long keys.
 func (c *Crypto) Fingerprint() string {
+	return fmt.Sprintf("%s/%s/%s", strings.ReplaceAll(strings.TrimSuffix(c.Cipher, "-cbc"), "-", ""), c.Hash, c.KeyDigest())
+}
+
+// KeyDigest returns a truncated HMAC, or "" without a key. A plain hash would be the MAC key itself, because HMAC
+// hashes long keys. The digest is stored and sent to peers, so it must not change.
+func (c *Crypto) KeyDigest() string {
 	const digestBytes = 8
 	var digest []byte
 	if len(c.Key) > 0 {
@@ -19,8 +24,7 @@ func (c *Crypto) Fingerprint() string {
 		mac.Write([]byte("corosync key fingerprint"))
 		digest = mac.Sum(nil)[:digestBytes]
 	}
-	cipher := strings.ReplaceAll(strings.TrimSuffix(c.Cipher, "-cbc"), "-", "")
-	return fmt.Sprintf("%s/%s/%x", cipher, c.Hash, digest)
+	return fmt.Sprintf("%x", digest)
 }
 
 // CryptoKeys is a copy of the keys from which Crypto is read.

@@ -2,12 +2,10 @@ package confsync
 
 import (
 	"crypto/ecdh"
-	"crypto/hmac"
 	"crypto/hpke"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 
+	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -45,12 +43,5 @@ func openKey(private hpke.PrivateKey, sealed []byte) ([]byte, error) {
 	return hpke.Open(private, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(hpkeInfo), sealed)
 }
 
-// fingerprint identifies a key. A plain hash would disclose it, because HMAC replaces a long key by its hash.
-func fingerprint(key []byte) string {
-	if len(key) == 0 {
-		return ""
-	}
-	mac := hmac.New(sha256.New, key)
-	mac.Write([]byte("corosync-go key fingerprint 1"))
-	return hex.EncodeToString(mac.Sum(nil)[:12])
-}
+// fingerprint identifies a key without disclosing it.
+func fingerprint(key []byte) string { return (&config.Crypto{Key: key}).KeyDigest() }

@@ -26,18 +26,15 @@ func (s *server) configSync() *node.ConfigSync {
 	return c
 }
 
-// checkStart repeats the checks of Start without their side effects.
+// checkStart adds the sandbox and the health checks to verifyStart.
 func checkStart(cfg *config.Config, m *icmap.Map) (findings []string, err error) {
 	cfg.System.StateDir = config.StateDir(m)
-	if _, err := os.Stat(cfg.System.StateDir + "/"); err != nil {
-		return nil, fmt.Errorf("the daemon could not start without its state directory: %w", err)
-	}
 	if logging, _, _ := config.ReadLogging(m); logging.File && logging.Logfile != "" {
 		if err := (conffiles.OS{}).Writable(filepath.Dir(logging.Logfile)); err != nil {
 			return nil, fmt.Errorf("the daemon could not start, because it cannot create the logfile %s: %w", logging.Logfile, err)
 		}
 	}
-	if err := check(cfg, m); err != nil {
+	if err := verifyStart(cfg, m); err != nil {
 		return nil, fmt.Errorf("the daemon could not start: %w", err)
 	}
 	var text strings.Builder
