@@ -333,6 +333,7 @@ var logAllowed = []struct{ re, why string }{
 	{`\[MAIN\] Corosync main process was not scheduled`, "depends on the machine"},
 	{`^\+ .*\[MAIN\] Incident N`, "3.1 has no incident history"},
 	{`^\+ .*\[CFG\] these changes need a restart`, "3.1 names only some of these keys"},
+	{`^\+ .*corosync.conf:.* permits split brain`, "3.1 has no linter"},
 	{`\[MAIN\] Cluster traffic is not encrypted`, "3.1 does not warn of it"},
 	{`\[MAIN\] A single node failure can make sbd reset all`, "3.1 does not warn of it"},
 	{`\[TOTEM\] Partial partition( resolved)?: `, "a partition is made one node after the other, and 3.1 does not notice"},

@@ -137,6 +137,12 @@ func confTransportProbes() []confProbe {
 	return []confProbe{
 		{key: "totem.version", value: "3", means: confMeans{"": "2"}, invalid: true, see: confKey("totem.version")},
 		{key: "totem.config_version", value: "7", see: (*confLab).configVersion},
+		{key: "totem.config_revision", value: "7-000000ab", means: confMeans{"": "absent", "7-000000ab": "stored"}, see: func(l *confLab) string {
+			return confChoose(len(l.cmap("totem.config_revision")) > 0, "stored", "absent")
+		}},
+		{key: "nodelist.node.pending", value: "remove", means: confMeans{"": "absent", "remove": "stored"}, see: func(l *confLab) string {
+			return confChoose(len(l.cmap("nodelist.node.0.pending")) > 0, "stored", "absent")
+		}},
 		{key: "totem.cluster_name", on: udp, value: "lac", means: confMeans{"": group, "lac": "239.192.2.215"}, see: (*confLab).group},
 		{key: "totem.transport", value: UDPU, see: func(l *confLab) string { return confChoose(len(l.cmap("stats.knet.")) > 0, Knet, UDPU) }},
 		{key: "totem.ip_version", on: named(UDPU), value: "ipv4", means: confMeans{"ipv6-4": "ipv6"}, see: (*confLab).family},
