@@ -328,8 +328,8 @@ var Schema = []Key{
 		Votes of the node. Give 0 to a node that must not affect quorum. More than 1 favours the partition that contains
 		the node, but makes its failure more costly and disables last_man_standing.`},
 	{Name: "nodelist.node.N.pending", Type: str, Help: `
-		Marks a node that corosyncctl(8) is adding or removing, so that an interrupted command can be repeated. The daemon
-		ignores the key.`},
+		Marks a node that corosyncctl(8) is adding or removing, so that an interrupted command can be repeated. Only that
+		tool reads the key.`},
 
 	{Name: "quorum.provider", Type: str, Reload: Fixed, Help: `
 		Component that decides which partition is quorate: corosync_votequorum, or the name of a custom provider (see

@@ -47,6 +47,8 @@ type Condition struct {
 	Detection srp.Detection
 	// Duplicates maps the nodes as which a second daemon is running to its source address.
 	Duplicates map[uint32]netip.Addr
+	// Behind says why the node cannot catch up with a newer configuration.
+	Behind string
 }
 
 // diagnosis holds the parts that Env.Diagnosis enables. Both are nil until their files have been read.
@@ -55,10 +57,6 @@ type diagnosis struct {
 	mutes    *mute.Table
 	exit     wire.Departure
 	reloaded uint64
-
-	// These share the message service, and work without Env.Diagnosis.
-	reloader *reloader
-	checks   fileChecks
 }
 
 // Their messages have a service number that no engine has. Upstream and earlier releases drop them silently.
@@ -87,7 +85,6 @@ func (n *Node) startDiagnosis() {
 
 // resumeDiagnosis reads them off the loop, once the previous process has let go of the node.
 func (n *Node) resumeDiagnosis() {
-	n.reloader() // it must respond to queries
 	d, dir := n.env.Diagnosis, n.config.System.StateDir
 	if d == nil {
 		return
@@ -155,6 +152,9 @@ func (n *Node) inspect() {
 	r.Tick()
 	if report := n.env.Diagnosis.Inspect; report != nil {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
+		if n.configSync != nil {
+			c.Behind = n.configSync.Behind()
+		}
 		c.Detection = n.driver.Detection()
 		if network := n.inspector(); network != nil {
 			c.Interfaces = network.Interfaces()
@@ -171,9 +171,10 @@ func (n *Node) multicaster(function uint16) func([]byte) bool {
 	}
 }
 
-// deliver takes the messages of multicaster, and ignores all others.
-func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign bool) {
-	if d.reloader == nil || len(msg) < ipcmsg.RequestHeaderSize {
+// deliverDiagnosis takes the messages of multicaster, and ignores all others.
+func (n *Node) deliverDiagnosis(group string, from totem.NodeID, msg []byte, foreign bool) {
+	d := &n.diagnosis
+	if len(msg) < ipcmsg.RequestHeaderSize {
 		return
 	}
 	id := binary.NativeEndian.Uint32(msg)
@@ -183,10 +184,10 @@ func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign
 	switch body := msg[ipcmsg.RequestHeaderSize:]; {
 	case id>>16 != serviceDiagnosis || group != service.GroupExec:
 	case uint16(id) == execRekey:
-		d.reloader.machine.Receive(from, body)
+		n.reloader().machine.Receive(from, body)
 	case uint16(id) == execCheckFiles:
-		d.checks.requested++
-		d.reloader.n.serveFileChecks()
+		n.checks.requested++
+		n.serveFileChecks()
 	case d.recorder == nil:
 	case uint16(id) == execAccount:
 		d.recorder.Receive(uint32(from), body)
@@ -196,7 +197,6 @@ func (d *diagnosis) deliver(group string, from totem.NodeID, msg []byte, foreign
 }
 
 func (n *Node) diagnoseConfchg(c *totem.Configuration) {
-	n.reloader().confchg(c)
 	if d := &n.diagnosis; d.recorder != nil {
 		n.stats.Rearrange(prefixIncidents, func() { d.recorder.Confchg(c) })
 		if len(c.Joined) > 0 {
@@ -262,8 +262,8 @@ func (n *Node) registerDiagnosis(r *stats.Registry) {
 	r.Register(prefixDaemon, func(o *stats.Out) {
 		o.String("version", n.env.Diagnosis.Version)
 		o.Uint64("reloads", n.diagnosis.reloaded)
-		o.Uint64("checks_requested", n.diagnosis.checks.requested)
-		o.Uint64("checks_served", n.diagnosis.checks.served)
+		o.Uint64("checks_requested", n.checks.requested)
+		o.Uint64("checks_served", n.checks.served)
 	})
 	if t, ok := n.transport.(*knet.Transport); ok {
 		r.Register(prefixLinks, func(o *stats.Out) {

@@ -148,7 +148,9 @@ type Node struct {
 	groups    *cpg.Engine        // nil until it is loaded
 	diagnosis diagnosis
 
-	configSync *confsync.Sync // nil without Env.ConfigSync
+	configSync  *confsync.Sync // nil without Env.ConfigSync
+	reloadState *reloader      // see reloader
+	checks      fileChecks
 
 	dumpWaiters []func() // see DelayResponse
 
@@ -289,7 +291,7 @@ type ringHandler struct{ n *Node }
 
 func (h ringHandler) Deliver(group string, from totem.NodeID, msg []byte, foreign bool) {
 	h.n.delivered++
-	h.n.diagnosis.deliver(group, from, msg, foreign)
+	h.n.deliverDiagnosis(group, from, msg, foreign)
 	if group == service.GroupExec && h.n.isConfigSync(msg, foreign) {
 		h.n.configSync.Deliver(from, msg[ipcmsg.RequestHeaderSize:])
 	}
@@ -301,6 +303,7 @@ func (h ringHandler) Told(from totem.NodeID, msg []byte, foreign bool) {
 }
 
 func (h ringHandler) Confchg(c *totem.Configuration) {
+	h.n.reloader().confchg(c)
 	h.n.diagnoseConfchg(c)
 	if h.n.configSync != nil {
 		h.n.configSync.Confchg(c)

@@ -45,12 +45,12 @@ type reloadRun struct {
 }
 
 func (n *Node) reloader() *reloader {
-	if n.diagnosis.reloader == nil {
+	if n.reloadState == nil {
 		r := &reloader{n: n}
 		r.machine = rekey.New(totem.NodeID(n.config.NodeID), n.router.Members(), r, n.env.Turns)
-		n.diagnosis.reloader = r
+		n.reloadState = r
 	}
-	return n.diagnosis.reloader
+	return n.reloadState
 }
 
 // Reloading reports whether the configuration is being read, or a new key is being voted on.

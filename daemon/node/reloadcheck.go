@@ -28,7 +28,7 @@ type fileChecks struct {
 
 // VerifyStartWith sets the function that returns the error with which a start would end. It runs off the loop.
 func (n *Node) VerifyStartWith(verify func(*config.Config, *icmap.Map) error) {
-	n.diagnosis.checks.verify = verify
+	n.checks.verify = verify
 }
 
 // CheckFiles asks all members to publish what a restart or a reload would make of their files. It returns false if
@@ -36,7 +36,7 @@ func (n *Node) VerifyStartWith(verify func(*config.Config, *icmap.Map) error) {
 func (n *Node) CheckFiles() bool { return n.multicaster(execCheckFiles)([]byte("{}")) }
 
 func (n *Node) serveFileChecks() {
-	checks := &n.diagnosis.checks
+	checks := &n.checks
 	if checks.running || checks.served == checks.requested {
 		return
 	}

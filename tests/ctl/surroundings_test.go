@@ -46,3 +46,15 @@ func TestProxmox(t *testing.T) {
 		c.ctl(1, refused, args, "/etc/pve", "pvecm")
 	}
 }
+
+func TestStatusSaysWhyANodeIsBehind(t *testing.T) {
+	c := newCluster(t, netns.Options{Nodes: 3, Listed: 3})
+	c.ctl(3, done, "disable")
+	c.stop(3)
+	c.WaitRing(timeout, 1, 2)
+	c.ctl(1, done, "config set a.b=1")
+	c.Start(3)
+	c.sh(1, 0, "until corosyncctl status --json | grep -q config-behind; do sleep 0.2; done; corosyncctl status --json; true", "revision 1: .*corosyncctl enable")
+	c.ctl(3, done, "enable")
+	c.agree(3, 2, 1, 2, 3)
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
@@ -23,15 +24,15 @@ type lag struct {
 }
 
 func (s *Sync) lagBehind(r conffiles.Revision, err error) {
-	text := fmt.Sprintf("This node does not run configuration revision %d: %v", r.Number, err)
+	text := fmt.Sprintf("the node does not run configuration revision %d: %s", r.Number, strings.ReplaceAll(err.Error(), "\n", "; "))
 	if text != s.lag.text {
-		s.env.Log.Warningf("%s", text)
+		s.env.Log.Warningf("Cannot catch up: %s", text)
 	}
 	s.lag = lag{r, text, s.env.Turns.Now().Add(maxBackoff)}
 }
 
-// behind returns confapi.State.Behind.
-func (s *Sync) behind() string {
+// Behind returns why this node cannot catch up with a newer revision, or "".
+func (s *Sync) Behind() string {
 	if s.lag.revision.After(s.running().revision) {
 		return s.lag.text
 	}

@@ -164,7 +164,7 @@ func (s *Sync) serve(to totem.NodeID, offset int) {
 func (s *Sync) startDownload(from totem.NodeID, r conffiles.Revision) {
 	switch now := s.env.Turns.Now(); {
 	case !r.After(s.newest()):
-		if s.behind() == "" {
+		if s.Behind() == "" {
 			s.lagBehind(r, errReplaced)
 		}
 	case r.After(s.lag.revision) || !now.Before(s.lag.retryAt):

@@ -50,7 +50,7 @@ func (s *Sync) decide(t *transaction, checks reports) {
 func (s *Sync) verdict(t *transaction, checks reports) confapi.Response {
 	if len(s.errorsOf(t, checks)) == 0 && t.Op != confapi.OpRetire {
 		for _, id := range t.members {
-			if checks[id].Check.Revision.After(s.newest()) && s.behind() == "" {
+			if checks[id].Check.Revision.After(s.newest()) && s.Behind() == "" {
 				return failure(confapi.Busy, "%s has a newer configuration, which this node is about to fetch", s.name(id))
 			}
 		}

@@ -57,7 +57,7 @@ func (s *Sync) state(withKey bool, respond func(confapi.Response)) {
 		c, f := s.env.Config(), s.running()
 		state := &confapi.State{
 			NodeID: c.NodeID, Path: c.Path, KeyPath: f.keyFile, Digest: f.digest, Revision: f.revision.Number,
-			Quorate: s.env.Quorate(), Enabled: enabled, Behind: s.behind(),
+			Quorate: s.env.Quorate(), Enabled: enabled, Behind: s.Behind(),
 		}
 		if len(f.text) <= confapi.MaxText {
 			state.Text = f.text

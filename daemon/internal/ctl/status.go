@@ -79,9 +79,6 @@ func (s *session) warnOfUnfinishedChanges(ctx context.Context) {
 		return // corosync-status also serves other users and other daemons
 	}
 	text := output{stderr: s.stderr}
-	if state.Behind != "" {
-		text.note("Warning: %s", state.Behind)
-	}
 	for _, n := range pendingNodes(state.Text) {
 		text.note("Warning: %s has no vote while it joins or leaves. If that was interrupted, repeat the command.", n)
 	}

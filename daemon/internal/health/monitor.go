@@ -68,7 +68,7 @@ func (m *Monitor) publish() {
 	list := slices.Concat(examineWatchdog(withSilence(cfg, detection.Silence), m.host.watchdog, m.host.watchdogFile),
 		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
-		examineDuplicates(cfg, m.last.Duplicates), examineDurability(m.PendingDurability()),
+		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineDurability(m.PendingDurability()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {

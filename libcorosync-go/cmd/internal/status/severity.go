@@ -23,8 +23,8 @@ var severities = map[string]string{
 	"delivery-stuck": severityCritical,
 
 	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning, "durability-pending": severityWarning,
-	"duplicate-node": severityWarning,
-	"standstill":     severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
+	"duplicate-node": severityWarning, "config-behind": severityWarning,
+	"standstill": severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
