@@ -12,8 +12,8 @@ import (
 )
 
 // fetchManagers leaves a system without cluster software, but with the package files of Pacemaker, pcs and crmsh.
-const fetchManagers = `apt-get -qq purge -y corosync pacemaker
-apt-get -qq install -y --download-only --no-install-recommends pacemaker pcs crmsh`
+const fetchManagers = `apt-get -qq purge -y corosync pacemaker pacemaker-cli-utils
+apt-get -qq install -y --download-only --no-install-recommends pacemaker pacemaker-cli-utils pcs crmsh`
 
 // freshNodes boots systems on which our package has just been installed for the first time.
 func freshNodes(t *testing.T, suite string, count int) (nodes []*system) {
