@@ -69,7 +69,7 @@ func (l *loader) directory(dir string, load func(root *section)) error {
 		if err != nil {
 			return fmt.Errorf("Can't read file %s: %s", p, reason(err))
 		}
-		if filepath.Base(dir) == "service.d" && SkippedServiceFile(p, text) != nil {
+		if inServiceDir(p) && SkippedServiceFile(p, text) != nil {
 			continue
 		}
 		root, errs := parse(p, text)

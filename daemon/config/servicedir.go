@@ -1,7 +1,10 @@
 package config
 
 import (
+	"maps"
+	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -32,3 +35,10 @@ func (l *loader) serviceFile(root *section) {
 		}
 	}
 }
+
+// ServiceFiles returns the paths of the files of service.d that were read, in order; see [Candidate.File].
+func (c *Candidate) ServiceFiles() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.env.files)), func(path string) bool { return !inServiceDir(path) })
+}
+
+func inServiceDir(path string) bool { return filepath.Base(filepath.Dir(path)) == "service.d" }

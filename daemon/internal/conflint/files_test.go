@@ -1,8 +1,12 @@
 package conflint
 
 import (
+	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
+
+	"github.com/corosync-go/corosync/daemon/config"
 )
 
 func clusterXML(elements string) string {
@@ -43,4 +47,12 @@ func TestServiceFile(t *testing.T) {
 	} {
 		expectProblem(t, c.name, ServiceFile(c.name, []byte(c.text)), c.want)
 	}
+}
+
+func TestServiceFilesOfReload(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"conf": {Data: []byte(nodes)}, "service.d/kv": {Data: []byte("service {\n")}}); err != nil {
+		t.Fatal(err)
+	}
+	expectProblem(t, dir, ServiceFiles(config.Prepare(config.ParseFile, dir+"/conf", offline{})), "kv:1: this file is skipped")
 }

@@ -19,3 +19,12 @@ func ServiceFile(file string, text []byte) []Problem {
 	}
 	return l.problems
 }
+
+// ServiceFiles is [ServiceFile] for all files that a reload has read.
+func ServiceFiles(c *config.Candidate) (problems []Problem) {
+	for _, path := range c.ServiceFiles() {
+		text, _ := c.File(path)
+		problems = append(problems, ServiceFile(path, text)...)
+	}
+	return problems[:min(len(problems), maxProblems)]
+}
