@@ -135,7 +135,7 @@ func TestJoinResumesAfterTheInviterDied(t *testing.T) {
 	if code, _ := p.Wait(timeout); code != uncertain || !strings.Contains(p.Output(), "repeat the join") {
 		t.Fatalf("exit code %d:\n%s", code, p.Output())
 	}
-	c.ctl(1, done, "status", "n2 has no vote")
+	c.ctl(1, done, "status", "n2 is joining")
 	c.ctl(2, done, c.invite(1))
 	c.agree(2, 1, 1, 2)
 }

@@ -1,6 +1,7 @@
 package confplan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -21,10 +22,24 @@ func (a *assessor) votes(keys *icmap.Map) {
 	case after < before:
 		a.risk(confapi.RiskVotes, "with these votes, the number of members that may fail without loss of quorum falls from %d to %d", before, after)
 	}
+	if breaksDevice(a.Next, keys) && !breaksDevice(a.running, a.daemon.Keys()) {
+		a.risk(confapi.RiskQuorum, "corosync-qdevice would exit, because its algorithm ffsplit needs quorum.device.votes: 1, and one vote for each node")
+	}
 	if surplus := expectedSurplus(a.Next, keys); surplus != 0 && surplus != expectedSurplus(a.running, a.daemon.Keys()) {
 		expected, _ := keys.GetUint32("quorum.expected_votes")
 		a.risk(confapi.RiskVotes, "quorum.expected_votes is %d, but the votes in the file add up to %d", expected, int64(expected)-surplus)
 	}
+}
+
+// IsFFSplit reports whether a configuration has corosync-qdevice with its default algorithm.
+func IsFFSplit(value func(key string) string) bool {
+	return value("quorum.device.model") == "net" && cmp.Or(value("quorum.device.net.algorithm"), "ffsplit") == "ffsplit"
+}
+
+func breaksDevice(c *config.Config, keys *icmap.Map) bool {
+	votes, _ := keys.GetUint32("quorum.device.votes")
+	return IsFFSplit(func(key string) string { s, _ := keys.GetString(key); return s }) &&
+		(votes != 1 || slices.ContainsFunc(c.Nodes, func(n config.Node) bool { return n.Votes != 1 }))
 }
 
 // tolerance returns how many members can fail, whichever they are, before quorum is lost.

@@ -124,7 +124,7 @@ func (a *admission) add(ctx context.Context) error {
 		if a.entry.ID, err = wanted.assignID(state.Text, used); err != nil {
 			return nil, err
 		}
-		return withoutVote(state.Text, a.entry.node(), a.mark)
+		return markPending(state.Text, a.entry.node(), a.mark)
 	}
 	whole, err := a.transact(ctx, confapi.Request{DryRun: true, Force: true}, func(state *confapi.State) ([]byte, error) {
 		text, err := adding(state)
@@ -134,7 +134,7 @@ func (a *admission) add(ctx context.Context) error {
 		return withVote(text, a.entry.ID)
 	})
 	if a.plan = whole.Plan; err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
-		_, err = a.step(context.WithoutCancel(ctx), "add "+wanted.Name+" without a vote", adding)
+		_, err = a.step(context.WithoutCancel(ctx), "begin to add "+wanted.Name, adding)
 	}
 	return err
 }
@@ -209,7 +209,7 @@ func (a *admission) undo(ctx context.Context, cause error) {
 		_ = a.awaitMembership(ctx, !a.aborted)
 	}
 	if err := a.withdraw(ctx); err != nil {
-		a.note("Warning: %s may still be listed without a vote; repeat the join, or run 'corosyncctl remove %d' on a member: %v", a.entry.Name, a.entry.ID, err)
+		a.note("Warning: %s may still be listed; repeat the join, or run 'corosyncctl remove %d' on a member: %v", a.entry.Name, a.entry.ID, err)
 	}
 }
 

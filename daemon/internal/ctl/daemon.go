@@ -68,7 +68,7 @@ func exchange(ctx context.Context, r confapi.Request) (res confapi.Response, err
 	reply, err := c.Request(ctx, nil, header.Append(nil), body)
 	if err != nil {
 		if (r.Op == confapi.OpChange || r.Op == confapi.OpRotate) && !r.DryRun && (ctx.Err() != nil || conn.NotRunning(err)) {
-			err = fail(confapi.Uncertain, "this command or the local daemon was stopped; "+uncertainAdvice)
+			err = fail(confapi.Uncertain, "the command, or the daemon that coordinated the change, was stopped; "+uncertainAdvice)
 		}
 		return res, err
 	}

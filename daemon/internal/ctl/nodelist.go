@@ -32,7 +32,7 @@ func nodeWithID(text []byte, id uint32) (confedit.Node, bool) {
 
 // pending returns the unfinished operation of a node, or "".
 func pending(text []byte, id uint32) string {
-	if n, ok := nodeWithID(text, id); ok && n.Votes == 0 {
+	if n, ok := nodeWithID(text, id); ok && (n.Votes == 0 || needsOneVoteEach(text)) {
 		return value(text, n.Key(pendingKey))
 	}
 	return ""
@@ -41,7 +41,8 @@ func pending(text []byte, id uint32) string {
 func isJoining(text []byte, id uint32) bool { return strings.HasPrefix(pending(text, id), pendingJoin) }
 
 func pendingNodes(text []byte) []confedit.Node {
-	return slices.DeleteFunc(nodesOf(text), func(n confedit.Node) bool { return n.Votes > 0 || pending(text, n.ID) == "" })
+	keepVotes := needsOneVoteEach(text)
+	return slices.DeleteFunc(nodesOf(text), func(n confedit.Node) bool { return n.Votes > 0 && !keepVotes || value(text, n.Key(pendingKey)) == "" })
 }
 
 // draft is a file under a series of edits. The first error ends them.
@@ -62,14 +63,16 @@ func (d *draft) unset(key string) {
 	}
 }
 
-// withoutVote lists a node without a vote, and marks it with its pending operation.
-func withoutVote(text []byte, n confedit.Node, operation string) ([]byte, error) {
+// markPending lists a node with its pending operation, and without a vote where that is possible.
+func markPending(text []byte, n confedit.Node, operation string) ([]byte, error) {
 	d := draft{text: text}
 	if _, listed := nodeWithID(text, n.ID); !listed {
 		d.text, d.err = confedit.AddNode(text, n)
 	}
 	n, _ = nodeWithID(d.text, n.ID)
-	d.set(n.Key("quorum_votes"), 0)
+	if !needsOneVoteEach(text) {
+		d.set(n.Key("quorum_votes"), 0)
+	}
 	d.set(n.Key(pendingKey), operation)
 	return d.adjustQuorum(text)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/confplan"
 )
 
 const (
@@ -30,6 +31,11 @@ func count(text []byte) (t tally) {
 
 func hasDevice(text []byte) bool { return value(text, "quorum.device.model") != "" }
 
+// needsOneVoteEach reports whether corosync-qdevice would exit on seeing a node without a vote.
+func needsOneVoteEach(text []byte) bool {
+	return confplan.IsFFSplit(func(key string) string { return value(text, key) })
+}
+
 // adjustQuorum makes the quorum options follow the changes to the nodelist since old, and returns the result.
 func (d *draft) adjustQuorum(old []byte) ([]byte, error) {
 	if value(old, "quorum.provider") != config.Votequorum {
@@ -45,6 +51,10 @@ func (d *draft) adjustQuorum(old []byte) ([]byte, error) {
 		if hasDevice(old) && after.votes < 2 { // votequorum refuses an explicit value here
 			d.unset(expectedKey)
 		}
+	}
+	// votequorum does not expect explicit device votes until it has seen them, so the quorum could be too low.
+	if all := after.votes + number(d.text, deviceVotesKey); hasDevice(old) && after.votes > 1 && all/2 > after.votes/2 && number(d.text, expectedKey) == 0 {
+		d.set(expectedKey, all)
 	}
 	switch {
 	case after.voters == before.voters:

@@ -51,8 +51,9 @@ func TestQuorumOptionsFollowTheSize(t *testing.T) {
 		{1, "node.1.quorum_votes=2", "", "", ""},
 		{1, "quorum.auto_tie_breaker=1", "", "", ""},
 		{1, "quorum.provider=other", "", "", ""},
-		{2, device, "device.votes=1", "device.votes=1", "device.votes=1"},
-		{4, device + "quorum.device.votes=1", "device.votes=1", "device.votes=1", "device.votes=1"},
+		{2, device, "expected_votes=4 device.votes=1", "expected_votes=4 device.votes=1", "expected_votes=3 device.votes=1"},
+		{1, device + "quorum.device.votes=1", "device.votes=1", "device.votes=1", "device.votes=1"},
+		{3, lms, "expected_votes=5 device.votes=2", "expected_votes=7 device.votes=3", "expected_votes=5 device.votes=2"},
 		{2, lms, "device.votes=1", "", ""},
 		{3, lms + "quorum.device.votes=2 quorum.expected_votes=5", "expected_votes=5 device.votes=2",
 			"expected_votes=7 device.votes=3", "expected_votes=5 device.votes=2"},
@@ -65,9 +66,9 @@ func TestQuorumOptionsFollowTheSize(t *testing.T) {
 				}
 			}
 		}
-		step(c.noVote, func() ([]byte, error) { return withoutVote(text, node, pendingJoin) })
+		step(c.noVote, func() ([]byte, error) { return markPending(text, node, pendingJoin) })
 		step(c.grown, func() ([]byte, error) { return withVote(text, node.ID) })
-		step(c.noVote, func() ([]byte, error) { return withoutVote(text, node, pendingRemove) })
+		step(c.noVote, func() ([]byte, error) { return markPending(text, node, pendingRemove) })
 		step(c.back, func() ([]byte, error) { return withoutNode(text, node.ID) })
 	}
 }
@@ -82,7 +83,7 @@ func TestRemovedNodeBreaksNoTies(t *testing.T) {
 
 func TestAssignID(t *testing.T) {
 	plain := testFile(2)
-	joining := must(withoutVote(plain, testNode(5), pendingJoin))
+	joining := must(markPending(plain, testNode(5), pendingJoin))
 	for _, c := range []struct {
 		text       []byte
 		used, want uint32

@@ -66,7 +66,8 @@ func (s *session) checkDropped(ctx context.Context, a attempt) error {
 		if id == a.state.NodeID {
 			return errRemoveSelf
 		}
-		if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: id, DryRun: true, Force: true}); err != nil {
+		force := s.force || !needsOneVoteEach(a.state.Text) // without its vote, its exit cannot cost quorum
+		if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: id, DryRun: true, Force: force}); err != nil {
 			return err
 		}
 	}
@@ -97,11 +98,11 @@ func (s *session) removeNode(ctx context.Context, node confedit.Node, running bo
 
 // drain takes a member's vote, so that its exit cannot cost quorum, and then retires it.
 func (s *session) drain(ctx context.Context, node confedit.Node) error {
-	_, err := s.step(ctx, "take the vote of "+node.String(), func(state *confapi.State) ([]byte, error) {
+	_, err := s.step(ctx, "begin to remove "+node.String(), func(state *confapi.State) ([]byte, error) {
 		if _, listed := nodeWithID(state.Text, node.ID); !listed {
 			return state.Text, nil
 		}
-		return withoutVote(state.Text, node, pendingRemove)
+		return markPending(state.Text, node, pendingRemove)
 	})
 	if err != nil {
 		return err
@@ -124,7 +125,7 @@ func (s *session) retireDropped(ctx context.Context, a attempt) (_ edit, err err
 	base := a.state.Text
 	for _, id := range a.Plan.Dropped {
 		node, _ := nodeWithID(base, id)
-		if base, err = withoutVote(base, node, pendingRemove); err != nil {
+		if base, err = markPending(base, node, pendingRemove); err != nil {
 			return nil, err
 		}
 		if err = s.drain(ctx, node); err != nil {

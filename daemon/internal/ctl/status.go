@@ -80,6 +80,10 @@ func (s *session) warnOfUnfinishedChanges(ctx context.Context) {
 	}
 	text := output{stderr: s.stderr}
 	for _, n := range pendingNodes(state.Text) {
-		text.note("Warning: %s has no vote while it joins or leaves. If that was interrupted, repeat the command.", n)
+		if isJoining(state.Text, n.ID) {
+			text.note("Warning: %s is joining. If that was interrupted, repeat 'corosyncctl invite' and 'join', or run 'corosyncctl remove %d'.", n, n.ID)
+		} else {
+			text.note("Warning: %s is being removed. If that was interrupted, run 'corosyncctl remove %d'.", n, n.ID)
+		}
 	}
 }
