@@ -39,9 +39,14 @@ func (s Store) Obstacle() error {
 		return errors.New("/etc/pve exists, and Proxmox VE overwrites corosync.conf from there; use pvecm, or edit /etc/pve/corosync.conf")
 	}
 	if !s.Enabled() {
-		return errors.New("configuration changes from the cluster are not enabled; run 'corosyncctl enable' on that node")
+		return errors.New("configuration changes from the cluster are not enabled; run 'corosyncctl enable' on each node")
 	}
-	dir := filepath.Dir(s.Disk.Resolve(s.Conf))
+	return s.CanReplace(s.Conf)
+}
+
+// CanReplace returns why the directory of a file is not writable.
+func (s Store) CanReplace(path string) error {
+	dir := filepath.Dir(s.Disk.Resolve(path))
 	return explain(dir, s.Disk.Writable(dir))
 }
 

@@ -78,17 +78,21 @@ func (s *Sync) adopt(entry confapi.Entry, keyFingerprint string) {
 	}
 	s.adopting = true
 	var file *confplan.File
+	var previous confapi.Entry
 	s.write(func() error {
 		if err := store.Obstacle(); err != nil {
 			return err
 		}
-		file = s.env.Machine.Read(entry.Text, key)
+		file, previous = s.env.Machine.Read(entry.Text, key), store.Latest()
 		return installValid(store, change, file, uint32(s.self))
 	}, func(err error) {
 		if err != nil {
 			s.adopting = false
 			s.lagBehind(revision, err)
 			return
+		}
+		if previous.Text != nil && !bytes.Equal(previous.Text, change.Running) && !bytes.Equal(entry.Text, change.Running) {
+			s.env.Log.Warningf("Revision %d replaces a corosync.conf that was edited by other means; 'corosyncctl config history' on this node has it", revision.Number)
 		}
 		s.record = change.Record
 		s.installed(change)

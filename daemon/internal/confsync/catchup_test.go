@@ -103,6 +103,7 @@ func TestCatchUpThatNeedsARestart(t *testing.T) {
 	if c.expectNoLoss(); !strings.Contains(n3.state().Behind, "systemctl restart corosync") {
 		t.Fatalf("n3 reports %q", n3.state().Behind)
 	}
+	n1.expect(n1.setting("a.b=c"), confapi.Refused, "[n3]", "systemctl restart corosync")
 	c.stop(n3)
 	n3.boot()
 	c.converge()

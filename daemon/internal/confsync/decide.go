@@ -98,7 +98,7 @@ func (r *report) overwrites(text string) {
 
 // compareFiles finds the members whose file the administrator has not seen.
 func (s *Sync) compareFiles(t *transaction, checks reports) {
-	const advice = "; to use that file, run 'corosyncctl config apply' with it there; --force moves it to that node's history"
+	const advice = "; --force replaces it, and keeps it in that node's history; to use it everywhere instead, run 'corosyncctl config apply --force' with it there"
 	seen := []string{t.Base, conffiles.Digest(t.Text)}
 	for _, r := range checks {
 		switch c := &r.Check; {
@@ -121,7 +121,8 @@ func (s *Sync) compareKeys(t *transaction, checks reports) {
 		case t.Op == confapi.OpRotate:
 			r.overwrites("the key file has another key than the one in use, and would be replaced")
 		case agree:
-			r.Check.Plan.Warnings = append(r.Check.Plan.Warnings, confapi.Finding{Text: "the change also activates a new key, which all members have"})
+			const text = "the change also activates another key, which all members have; make sure that it is random and secret"
+			r.Check.Plan.Risks = append(r.Check.Plan.Risks, confapi.Finding{Kind: confapi.RiskEncryption, Text: text})
 		default:
 			r.Errors = append(r.Errors, "the key file has a key that is not in use, and that other members lack; restore it, or run 'corosyncctl key rotate --force'")
 		}

@@ -57,7 +57,7 @@ func (in *inspection) read(m confplan.Machine, store conffiles.Store, running []
 	}
 	in.file = m.Read(p.Text, newKey()) // any other key has the same consequences
 	in.private, err = kem().GenerateKey()
-	return err
+	return cmp.Or(err, store.CanReplace(store.KeyFile))
 }
 
 func (s *Sync) check(t *transaction) {
@@ -96,6 +96,9 @@ func (s *Sync) assess(t *transaction, in *inspection) report {
 		c.PublicKey = t.private.PublicKey().Bytes()
 	} else if a.Next != nil {
 		c.Key = fingerprint(a.Next.Crypto.Key)
+	}
+	if len(a.Errors) > 0 && s.Behind() != "" && in.onDisk == t.Base && t.Base != f.digest {
+		a.Errors = []string{s.Behind()} // the errors compare the file with one that is out of date
 	}
 	return report{Errors: a.Errors, Check: c}
 }

@@ -107,6 +107,8 @@ func TestRefusalsChangeNothing(t *testing.T) {
 		"heavy node":     {nil, "node.n2.quorum_votes=5", confapi.NeedsForce, "from 1 to 0"},
 		"port":           {nil, "totem.interface.0.mcastport=6000", confapi.NeedsForce, "mcastport"},
 		"provider":       {nil, "quorum.provider", confapi.NeedsForce, "quorum.provider changes"},
+		"ffsplit":        {nil, "quorum.device.model=net", confapi.NeedsForce, "corosync-qdevice would exit"},
+		"another key":    {nil, "totem.keyfile=" + confPath, confapi.NeedsForce, "random and secret"},
 		"foreign address": {
 			nil, "node.n1.ring1_addr=10.1.0.1 node.n2.ring1_addr=10.1.0.22 node.n3.ring1_addr=10.1.0.3", confapi.NeedsForce, "[n2] Text:ring1_addr is 10.1.0.22",
 		},

@@ -58,7 +58,7 @@ func (c *Cluster) quorumAdvice() string {
 	if c.isolated() {
 		return "Resolve quarantined first. Do not lower the expected votes: the other nodes have quorum."
 	}
-	return "Restore the missing nodes. If they are permanently down, lower the expected votes with corosync-quorumtool -e."
+	return "Restore the missing nodes, unless this node was removed from their cluster. If they are permanently down, lower the expected votes with corosync-quorumtool -e."
 }
 
 // checkAbsences reports the missing nodes, grouped by cause.
