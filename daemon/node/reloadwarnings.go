@@ -24,7 +24,7 @@ func (n *Node) lintCandidate(c *config.Candidate, done func([]string)) {
 	var lines []string
 	n.env.Offload(func() {
 		start, _, _ := c.Startup() // the linter also works without it
-		for _, p := range conflint.Check(path, text, start) {
+		for _, p := range append(conflint.Check(path, text, start), conflint.ServiceFiles(c)...) {
 			lines = append(lines, p.String())
 		}
 	}, func() { done(lines) })
