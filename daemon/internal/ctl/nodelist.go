@@ -67,6 +67,7 @@ func (d *draft) unset(key string) {
 func markPending(text []byte, n confedit.Node, operation string) ([]byte, error) {
 	d := draft{text: text}
 	if _, listed := nodeWithID(text, n.ID); !listed {
+		n.Votes = 1
 		d.text, d.err = confedit.AddNode(text, n)
 	}
 	n, _ = nodeWithID(d.text, n.ID)
