@@ -133,3 +133,15 @@ func TestCrashAtEachWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestChangeAfterALiveUpgradeFromAnEarlierRelease(t *testing.T) {
+	c := newCluster(t, 1, 2)
+	n1 := c.hosts[0]
+	for _, n1.legacy = range []bool{true, false} {
+		c.await("the upgrade", n1.upgrade)
+		c.world.RunFor(time.Second)
+	}
+	n1.expect(rotation, confapi.Done)
+	c.converge()
+	c.expectNoLoss()
+}

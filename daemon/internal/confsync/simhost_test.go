@@ -159,7 +159,9 @@ func (h *host) upgrade() bool {
 	h.net = h.net.Successor(h.loop)
 	cfg, keys, err := node.Settings(state, h)
 	c.must(err)
-	h.keys = keys
+	if h.keys = keys; h.legacy {
+		cfg.Text = nil // an earlier release does not keep it
+	}
 	h.node, err = node.New(cfg, keys, h.env())
 	c.must(err)
 	h.node.Hand(state)
