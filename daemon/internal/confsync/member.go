@@ -193,7 +193,7 @@ func (s *Sync) installed(c *conffiles.Change) {
 // undo removes what a transaction has staged. The new key stays usable if another member may have committed it.
 func (s *Sync) undo(t *transaction, r *confapi.Response) {
 	for _, e := range r.Errors {
-		s.env.Log.Warningf("Configuration revision %d was not committed: %s", t.decision.Number, strings.Join(append(e.Nodes[:len(e.Nodes):len(e.Nodes)], e.Text), ": "))
+		s.env.Log.Warningf("Configuration revision %d was not committed on this node: %s", t.decision.Number, strings.Join(append(e.Nodes[:len(e.Nodes):len(e.Nodes)], e.Text), ": "))
 	}
 	if r.Outcome != confapi.Uncertain {
 		s.record.Switch = t.previous

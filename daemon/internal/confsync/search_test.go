@@ -145,6 +145,10 @@ func (s *search) changeNode(req *confapi.Request, state *confapi.State) {
 	switch i := slices.IndexFunc(state.Nodes, func(n confapi.Node) bool { return n.ID == h.id }); {
 	case i < 0:
 		req.Summary, req.Text = "add "+h.String(), s.withNode(req.Text, h, 0)
+		if state.Quorate && !slices.Contains(s.listed(s.newest().text()), h) { // join replaces the files of a removed machine
+			h.crash()
+			h.files = nil
+		}
 	case !state.Nodes[i].Member:
 		req.Summary, req.Text = "remove "+h.String(), s.withoutNode(req.Text, h)
 	case state.Nodes[i].Votes == 0 && s.rnd.IntN(3) == 0:
