@@ -55,7 +55,7 @@ func examineCluster(cfg *config.Config, db *icmap.Map) (list []finding) {
 		}
 	}
 	if links == 1 && len(cfg.Nodes) > 1 {
-		advice := "Give each node a name, and an address on a second network as ring1_addr: with corosyncctl config set, or in corosync.conf with a reload."
+		advice := "Give each node a name, and an address on a second network as ring1_addr, in corosync.conf; then reload. corosyncctl config set does both."
 		if cfg.Totem.Transport != config.Knet {
 			advice = string(cfg.Totem.Transport) + " has only one link. Stop all nodes, set totem.transport to knet, and give each node a name and a ring1_addr."
 		}
