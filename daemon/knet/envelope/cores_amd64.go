@@ -29,5 +29,10 @@ func newMAC(name string, newHash func() hash.Hash, key []byte) mac {
 	if haveSHA && name == "sha256" {
 		return newSHANI(newHash, key)
 	}
+	for _, kernel := range shaKernels {
+		if kernel.supported && name == "sha256" {
+			return newMultiBuffer(kernel, key)
+		}
+	}
 	return newStdMAC(newHash, key)
 }

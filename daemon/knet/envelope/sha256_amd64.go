@@ -90,10 +90,11 @@ func (m *shaNI) add(a, b []byte) {
 	}
 }
 
-// end returns the last blocks of a message: what is left of it, a 1 bit, and the number of its bits. The
+func (m *shaNI) end(i int, message []byte) []byte { return shaPad(&m.tail[i], message) }
+
+// shaPad returns the last blocks of a message: what is left of it, a 1 bit, and the number of its bits. The
 // block of the key counts too.
-func (m *shaNI) end(i int, message []byte) []byte {
-	tail := &m.tail[i]
+func shaPad(tail *[2 * shaBlock]byte, message []byte) []byte {
 	n := copy(tail[:], message[len(message)/shaBlock*shaBlock:])
 	tail[n] = 0x80
 	size := shaBlock
