@@ -17,6 +17,8 @@ type Cluster struct {
 	dir   string
 	tag   string          // unique in this process, for link names
 	extra map[string]bool // bridges of partitions
+
+	wiring *wiring
 }
 
 var clusterCount atomic.Int32
@@ -31,7 +33,7 @@ func New(opt Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{Opt: opt, dir: dir, tag: fmt.Sprint(clusterCount.Add(1)), extra: map[string]bool{}}
+	c := &Cluster{Opt: opt, dir: dir, tag: fmt.Sprint(clusterCount.Add(1)), extra: map[string]bool{}, wiring: &wiring{}}
 	if err := c.build(); err != nil {
 		c.Close()
 		return nil, err
@@ -73,6 +75,7 @@ func (c *Cluster) Shutdown() {
 // Close shuts the cluster down, and removes its links and files.
 func (c *Cluster) Close() {
 	c.Shutdown()
+	c.wiring.stopEmulator()
 	for l := range c.Opt.Links {
 		for _, n := range c.Nodes {
 			delLink(c.port(l, n.ID))
@@ -97,6 +100,10 @@ func (c *Cluster) Partition(groups ...[]int) error {
 
 // PartitionLink is Partition for one network.
 func (c *Cluster) PartitionLink(l int, groups ...[]int) error {
+	if l < 0 || l >= c.Opt.Links {
+		return fmt.Errorf("unknown link %d: valid links are 0 to %d", l, c.Opt.Links-1)
+	}
+	bridges := map[int]string{}
 	group := map[int]string{}
 	for i, g := range groups {
 		for _, id := range g {
@@ -115,23 +122,24 @@ func (c *Cluster) PartitionLink(l int, groups ...[]int) error {
 			}
 			c.extra[br] = true
 		}
-		if err := movePort(c.port(l, n.ID), br); err != nil {
-			return err
-		}
+		bridges[n.ID] = br
 	}
-	return nil
+	return c.rewire(func(w *wiring) {
+		for _, p := range w.ports {
+			if p.Link == l {
+				p.Segment = bridges[p.Node]
+			}
+		}
+	})
 }
 
 // Heal ends every partition.
 func (c *Cluster) Heal() error {
-	for l := range c.Opt.Links {
-		for _, n := range c.Nodes {
-			if err := movePort(c.port(l, n.ID), c.bridge(l, "")); err != nil {
-				return err
-			}
+	return c.rewire(func(w *wiring) {
+		for _, p := range w.ports {
+			p.Segment = c.bridge(p.Link, "")
 		}
-	}
-	return nil
+	})
 }
 
 // SetLink disconnects a node from one network, or reconnects it. Unlike in a partition, the node loses its carrier.

@@ -37,6 +37,7 @@ func (n *Node) connect(network int) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	n.c.wiring.add(network, n.ID, n.c.bridge(network, ""), link)
 	for _, addr := range []*netlink.Addr{
 		{IPNet: &net.IPNet{IP: NodeIP(network, n.ID), Mask: net.CIDRMask(16, 32)}},
 		{IPNet: &net.IPNet{IP: NodeIP6(network, n.ID), Mask: net.CIDRMask(64, 128)}, Flags: unix.IFA_F_NODAD},

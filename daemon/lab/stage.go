@@ -13,13 +13,17 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/lab/internal/emulator"
 )
 
-// The same binary plays three parts, told apart by this variable.
+// The same binary plays four parts, told apart by this variable.
 const (
 	stageEnv  = "COROSYNC_NETNS_STAGE"
 	stageHub  = "hub"
 	stageNode = "node"
+
+	stageEmulator = "emulator"
 )
 
 // unsupported holds why namespaces cannot be made here; empty if they can.
@@ -32,6 +36,9 @@ func Stage(f func() int) int {
 	switch os.Getenv(stageEnv) {
 	case stageNode:
 		nodeInit()
+		return 1
+	case stageEmulator:
+		os.Exit(emulator.Main())
 		return 1
 	case stageHub:
 		os.Unsetenv(stageEnv)

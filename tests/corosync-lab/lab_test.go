@@ -111,8 +111,10 @@ func (u *user) nothingLeft() {
 func TestSession(t *testing.T) {
 	u := newUser(t)
 	u.types("status", 1, "create it with `corosync-lab up`")
-	u.types("up", 0, `(?s)3 nodes, knet, 2 links each.* 3 of 3 nodes, quorate`)
+	u.types("up --delay 2ms@1,2/3", 0, `(?s)3 nodes, knet, 2 links each.*2 ms one-way delay between sites 1 2 / 3.* 3 of 3 nodes, quorate`)
 	u.types("up", 1, "is already up")
+	// A refused connection takes one round trip.
+	u.types("run 1 bash -c TIMEFORMAT=%3R; time : </dev/tcp/10.77.0.3/9", 1, `refused\n(0\.00[4-9]|0\.0?[1-9]|[1-9])`)
 	u.types("cut 1 4", 1, "unknown node 4: valid nodes are 1 to 3")
 
 	u.types("cut --link 0 1 2", 0, `(?s)membership unchanged; 3 of 3 nodes, quorate.*down after .*link 0: 1-2\n`)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
@@ -24,6 +25,9 @@ type Cluster struct {
 	recs     []*Recorder
 	watchers []*Watcher
 	sawC     bool // a daemon of C has been a member
+
+	shaping   []*fault.Fault
+	shapeSeed uint64
 }
 
 // New builds the namespaces, links and files of a cluster; no daemon runs yet.

@@ -9,8 +9,8 @@ import (
 )
 
 // Inject applies a fault to the network or to a daemon. Call repair until it reports that it is done.
-// It takes Partition, and for one node Kill, PowerOff, Leave, Pause, Cut, Isolate, Disconnect, InterfaceDown, Narrow and
-// Reload. Cut and Isolate drop only unicast frames on link 0.
+// It takes Partition, Delay, Jitter and Loss, and for one node Kill, PowerOff, Leave, Pause, Cut, Isolate, Disconnect,
+// InterfaceDown, Narrow and Reload. Cut and Isolate drop only unicast frames on link 0.
 func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 	c.t.Helper()
 	c.logf("fault: %v", f)
@@ -20,6 +20,9 @@ func (c *Cluster) Inject(f fault.Fault) (repair func() (done bool)) {
 	if f.Kind == fault.Partition {
 		c.Partition(f.Groups...)
 		return atOnce(c.Heal)
+	}
+	if f.Kind == fault.Delay || f.Kind == fault.Jitter || f.Kind == fault.Loss {
+		return atOnce(c.addShaping(&f))
 	}
 	if f.Node < 1 || f.Node > len(c.Nodes) {
 		c.t.Fatalf("cannot inject %v: Node must be 1 to %d", f, len(c.Nodes))

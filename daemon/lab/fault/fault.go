@@ -55,7 +55,8 @@ const (
 	ReplaceService Kind = "replace service"
 )
 
-// Faults that degrade Node, and can last.
+// Faults that degrade Node, and can last. Those that shape traffic apply on Link. With Groups instead of Node, they apply
+// between nodes of different groups, such as two sites.
 const (
 	// Loss drops Percent of the datagrams in Direction, independently.
 	Loss Kind = "loss"
@@ -76,6 +77,11 @@ const (
 	// Clone starts a second daemon with the node's ID on another machine, which has the node's address if SameAddress.
 	Clone Kind = "clone"
 )
+
+// Shapes reports whether the kind delays or drops individual datagrams.
+func (k Kind) Shapes() bool {
+	return k == Loss || k == Delay || k == Jitter || k == Narrow || k == Saturated
+}
 
 // Direction selects datagrams from the point of view of the faulty node.
 type Direction int
@@ -109,12 +115,20 @@ type Fault struct {
 	SameAddress   bool
 }
 
-// Affects reports whether Node and Direction select the datagrams from one node to another.
+// Affects reports whether Node and Direction, or else Groups, select the datagrams from one node to another.
 func (f Fault) Affects(from, to int) bool {
 	if from == to {
 		return false
 	}
+	if f.Node == AllNodes && len(f.Groups) > 0 {
+		a, b := f.group(from), f.group(to)
+		return a >= 0 && b >= 0 && a != b
+	}
 	return f.Node == AllNodes || f.Node == from && f.Direction != Inbound || f.Node == to && f.Direction != Outbound
+}
+
+func (f Fault) group(node int) int {
+	return slices.IndexFunc(f.Groups, func(g []int) bool { return slices.Contains(g, node) })
 }
 
 // OnLink reports whether Link selects a link.
@@ -130,13 +144,16 @@ func (f Fault) Blocks(link, from, to int) bool {
 	case Partition:
 		return !slices.ContainsFunc(f.Groups, func(g []int) bool { return slices.Contains(g, from) && slices.Contains(g, to) })
 	}
-	return (f.Kind == Isolate || f.Kind == Loss && f.Percent == 100) && f.Affects(from, to)
+	return (f.Kind == Isolate || f.Kind == Loss && f.Percent == 100 && f.OnLink(link)) && f.Affects(from, to)
 }
 
 func (f Fault) String() string {
 	where := fmt.Sprintf("node %d", f.Node)
 	if f.Node == AllNodes {
 		where = "all nodes"
+		if len(f.Groups) > 0 {
+			where = fmt.Sprint("the links between ", f.Groups)
+		}
 	}
 	link := fmt.Sprintf("%g Mbit/s, queue of %v", float64(f.BitsPerSecond)/1e6, f.Delay)
 	switch f.Kind {

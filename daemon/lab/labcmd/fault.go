@@ -18,7 +18,7 @@ func where(f fault.Fault) string {
 	return fmt.Sprintf(" on link %d", f.Link)
 }
 
-// describe describes a fault; network.lines describes losses.
+// describe describes a fault; network.lines describes inbound losses.
 func describe(f fault.Fault) string {
 	switch f.Kind {
 	case fault.Cut:
@@ -26,13 +26,18 @@ func describe(f fault.Fault) string {
 	case fault.Disconnect:
 		return fmt.Sprintf("node %d is disconnected%s", f.Node, where(f))
 	case fault.Partition:
-		parts := make([]string, len(f.Groups))
-		for i, p := range f.Groups {
-			parts[i] = list(p)
-		}
-		return "network partition: " + strings.Join(parts, " / ")
+		return "network partition: " + lists(f.Groups)
 	}
-	return fmt.Sprintf("node %d has %g%% inbound packet loss", f.Node, f.Percent)
+	return describeShaping(f)
+}
+
+// lists writes groups of node IDs: "1 2 / 3".
+func lists(groups [][]int) string {
+	parts := make([]string, len(groups))
+	for i, p := range groups {
+		parts[i] = list(p)
+	}
+	return strings.Join(parts, " / ")
 }
 
 // network is the list of faults.
@@ -41,9 +46,9 @@ type network []fault.Fault
 // add puts a fault into force. It replaces one that says another thing of the same.
 func (w network) add(f fault.Fault) network {
 	w = slices.DeleteFunc(slices.Clone(w), func(o fault.Fault) bool {
-		return o.Kind == f.Kind && (f.Kind == fault.Partition || o.Node == f.Node && o.Peer == f.Peer && (f.Kind == fault.Loss || f.Link < 0 || o.Link == f.Link))
+		return o.Kind == f.Kind && (f.Kind == fault.Partition || o.Node == f.Node && o.Peer == f.Peer && f.OnLink(o.Link) && lists(o.Groups) == lists(f.Groups))
 	})
-	if f.Kind == fault.Loss && f.Percent == 0 {
+	if harmless(f) {
 		return w
 	}
 	return append(w, f)
@@ -66,9 +71,6 @@ func (w network) connected(link, a, b int) bool { return w.hears(link, a, b) && 
 func (w network) filter(node, links int, address func(node, link int) string) []cluster.DropRule {
 	var drop []cluster.DropRule
 	for _, f := range w {
-		if f.Kind == fault.Loss && f.Node == node {
-			drop = append(drop, cluster.DropRule{Percent: f.Percent})
-		}
 		for l := range links {
 			if f.Kind == fault.Cut && f.Peer == node && f.OnLink(l) {
 				drop = append(drop, cluster.DropRule{From: address(f.Node, l), Percent: 100})
@@ -82,20 +84,20 @@ func (w network) filter(node, links int, address func(node, link int) string) []
 func (w network) lines() []string {
 	var out []string
 	for i, f := range w {
-		same := slices.IndexFunc(w, func(o fault.Fault) bool { return o.Kind == f.Kind && o.Percent == f.Percent })
+		alike := func(o fault.Fault) bool { return inboundLoss(o) && o.Percent == f.Percent && o.Link == f.Link }
 		back := slices.IndexFunc(w, func(o fault.Fault) bool {
 			return f.Kind == fault.Cut && o.Kind == fault.Cut && o.Link == f.Link && o.Node == f.Peer && o.Peer == f.Node
 		})
 		switch {
-		case f.Kind == fault.Loss && same == i:
+		case slices.IndexFunc(w, alike) == i:
 			var ids []int
 			for _, o := range w {
-				if o.Kind == fault.Loss && o.Percent == f.Percent {
+				if alike(o) {
 					ids = append(ids, o.Node)
 				}
 			}
-			out = append(out, fmt.Sprintf("%g%% inbound packet loss on nodes: %s", f.Percent, list(ids)))
-		case f.Kind == fault.Loss || back >= 0 && back < i: // stands there already
+			out = append(out, fmt.Sprintf("%g%% inbound packet loss%s on nodes: %s", f.Percent, where(f), list(ids)))
+		case inboundLoss(f) || back >= 0 && back < i: // stands there already
 		case back >= 0:
 			out = append(out, fmt.Sprintf("traffic between nodes %d and %d is blocked%s", f.Node, f.Peer, where(f)))
 		default:

@@ -127,7 +127,7 @@ func (l *lab) do(r request, say printf) (answer, error) {
 	defer l.turn.Unlock()
 	change := map[string]func(request, printf) error{
 		"up": l.up, "down": l.down, "kill": l.kill, "stop": l.stop, "pause": l.pause, "resume": l.resume, "start": l.start,
-		"replace": l.replace, "cut": l.cut, "partition": l.partition, "loss": l.lose, "heal": l.heal,
+		"replace": l.replace, "cut": l.cut, "partition": l.partition, "delay": l.shape, "loss": l.shape, "heal": l.heal,
 	}[r.Command]
 	if change == nil {
 		return answer{}, fmt.Errorf("the running lab supervisor is a different version and does not support %q", r.Command)
@@ -186,6 +186,13 @@ func (l *lab) up(r request, say printf) error {
 	l.Cluster, l.plan, l.began, l.nodes = c, r.Up, began, nodes
 	l.mu.Unlock()
 	say("%s, %s, %s each%s", plural(opt.Nodes, "node"), opt.Transport, plural(opt.Links, "link"), with)
+	w, err := r.Up.network()
+	if err == nil && len(w) > 0 {
+		err = l.force(w, say)
+	}
+	if err != nil {
+		return err
+	}
 	return l.start(request{}, say)
 }
 

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	cluster "github.com/corosync-go/corosync/daemon/lab"
 )
@@ -29,6 +30,8 @@ Cluster commands:
       --mix LIST          implementations to alternate between, such as go,c (default go)
       --pacemaker         also run Pacemaker
       --fencing           run the fencing service, with an agent that powers off nodes
+      --delay TIME        start with a delay: 1ms, 20ms@3 or 5ms@1,2/3,4; repeatable
+      --loss PERCENT      start with packet loss: 1%, 1%@3 or 1%@1,2/3,4; repeatable
   status                  show each node's view of the cluster, and the active faults
   shell NODE              open a shell on a node, with the corosync tools in PATH
   run NODE COMMAND...     run a command on a node
@@ -49,7 +52,10 @@ Network commands:
       --one-way           block only the traffic from A to B
       --link LINK         affect this link only
   partition 1,2/3         partition the network
-  loss 10% [NODE...]      drop a share of the inbound packets
+  delay 5ms [NODE...]     add a one-way delay: everywhere, at nodes, or between sites (1,2/3,4)
+      --link LINK         affect this link only
+  loss 10% [NODE...]      drop a share of the inbound packets, or of those between sites (1,2/3,4)
+      --link LINK         affect this link only
   heal                    remove all network faults
 
 Options:
@@ -69,6 +75,8 @@ type request struct {
 	Follow  bool     `json:"follow,omitempty"`
 	Argv    []string `json:"argv,omitempty"`
 	Dir     string   `json:"dir,omitempty"` // of the user
+
+	Delay time.Duration `json:"delay_ns,omitempty"`
 }
 
 // plan is the cluster that `up` makes.
@@ -80,6 +88,8 @@ type plan struct {
 	Mix       []string `json:"mix"`
 	Pacemaker bool     `json:"pacemaker"`
 	Fencing   bool     `json:"fencing,omitempty"`
+
+	Shaping []request `json:"shaping,omitempty"` // delay and loss commands that precede the start
 }
 
 // Bounds of a cluster on one machine.
@@ -90,7 +100,7 @@ const (
 
 // commands are in the order of the usage.
 var commands = []string{"up", "status", "shell", "run", "logs", "kill", "stop", "pause", "resume", "start", "replace",
-	"cut", "partition", "loss", "heal", "down"}
+	"cut", "partition", "delay", "loss", "heal", "down"}
 
 // Main runs the command and exits the process.
 func Main() {
@@ -103,7 +113,7 @@ func Main() {
 		os.Exit(0)
 	case len(os.Args) > 2 && os.Args[1] == keeperCommand:
 		os.Exit(keep(os.Args[2]))
-	case cluster.Staged(): // process 1 of a node
+	case cluster.Staged(): // process 1 of a node, or the network emulator
 		os.Exit(cluster.Stage(func() int { return 1 }))
 	case len(os.Args) > 2 && os.Args[1] == observerCommand:
 		os.Exit(observe(os.Args[2]))
@@ -165,6 +175,10 @@ func parse(args []string) (name string, r request, err error) {
 		f.StringVar(&mix, "mix", mix, "")
 		f.BoolVar(&r.Up.Pacemaker, "pacemaker", false, "")
 		f.BoolVar(&r.Up.Fencing, "fencing", false, "")
+		f.Func("delay", "", r.Up.shapingOption("delay"))
+		f.Func("loss", "", r.Up.shapingOption("loss"))
+	case "delay", "loss":
+		f.IntVar(&r.Link, "link", -1, "")
 	case "cut":
 		f.IntVar(&r.Link, "link", -1, "")
 		f.BoolVar(&r.OneWay, "one-way", false, "")
@@ -208,33 +222,31 @@ func operands(f *flag.FlagSet, args []string, most int) ([]string, error) {
 }
 
 // read takes the operands of a command.
-func (r *request) read(words []string) error {
+func (r *request) read(words []string) (err error) {
 	switch r.Command {
 	case "partition":
 		if len(words) != 1 {
 			return errors.New("specify the partitions, such as 1,2/3")
 		}
-		for _, part := range strings.Split(words[0], "/") {
-			nodes, err := numbers(strings.Split(part, ","))
-			if err != nil {
-				return err
-			}
-			r.Parts = append(r.Parts, nodes)
-		}
-		return nil
-	case "loss":
-		if len(words) == 0 {
-			return errors.New("specify the loss rate, such as 10%")
-		}
-		var err error
-		if r.Percent, err = strconv.ParseFloat(strings.TrimSuffix(words[0], "%"), 64); err != nil || !(r.Percent >= 0 && r.Percent <= 100) {
-			return fmt.Errorf("invalid loss rate %q: want 0%% to 100%%", words[0])
-		}
-		words = words[1:]
+		r.Parts, err = groups(words[0])
+		return err
+	case "delay", "loss":
+		return r.readShaping(words)
 	}
-	var err error
 	r.Nodes, err = numbers(words)
 	return err
+}
+
+// groups reads lists of nodes such as 1,2/3.
+func groups(word string) (parts [][]int, err error) {
+	for part := range strings.SplitSeq(word, "/") {
+		nodes, err := numbers(strings.Split(part, ","))
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, nodes)
+	}
+	return parts, nil
 }
 
 func numbers(words []string) ([]int, error) {
@@ -311,5 +323,6 @@ func (p *plan) check() error {
 			return fmt.Errorf("up: unknown implementation %q; --mix accepts: go c", m)
 		}
 	}
-	return nil
+	_, err := p.network()
+	return err
 }

@@ -5,6 +5,7 @@ package labcmd
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -50,15 +51,13 @@ func (l *lab) partition(r request, say printf) error {
 	return l.change(l.network.add(fault.Fault{Kind: fault.Partition, Groups: parts}), say)
 }
 
-// lose makes nodes lose packets, and watches the ring for a while: nothing has to happen.
-func (l *lab) lose(r request, say printf) error {
-	w := l.network
-	for _, n := range l.nodes {
-		if len(r.Nodes) == 0 || slices.Contains(r.Nodes, n.ID) {
-			w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: n.ID, Percent: r.Percent})
-		}
+// shape delays or drops packets, and watches the ring for a while: nothing has to happen.
+func (l *lab) shape(r request, say printf) error {
+	w, err := l.network.shape(r, &l.plan)
+	if err != nil {
+		return err
 	}
-	if r.Percent == 0 || r.Percent == 100 {
+	if r.Percent == 0 && r.Delay == 0 || r.Percent == 100 {
 		return l.change(w, say)
 	}
 	before, began := l.scene(), time.Now()
@@ -120,6 +119,10 @@ func (l *lab) force(w network, say printf) error {
 
 // apply does what is not done yet for the network to be as the list of faults says.
 func (l *lab) apply() error {
+	shaping := slices.DeleteFunc(slices.Clone(l.network), func(f fault.Fault) bool { return !f.Kind.Shapes() })
+	if err := l.Shape(rand.Uint64(), shaping...); err != nil {
+		return err
+	}
 	split := ""
 	for _, f := range l.network {
 		if f.Kind == fault.Partition {

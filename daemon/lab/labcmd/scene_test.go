@@ -91,7 +91,7 @@ func TestNetwork(t *testing.T) {
 	w = w.add(fault.Fault{Kind: fault.Cut, Node: 1, Peer: 3, Link: -1})
 	w = w.add(fault.Fault{Kind: fault.Disconnect, Node: 4, Link: 1})
 	for _, n := range []int{2, 3} {
-		w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: n, Percent: 10})
+		w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: n, Link: -1, Percent: 10})
 	}
 	want := "traffic between nodes 1 and 2 is blocked on link 0\nnode 3 receives no traffic from node 1\nnode 4 is disconnected on link 1\n" +
 		"10% inbound packet loss on nodes: 2 3"
@@ -107,10 +107,10 @@ func TestNetwork(t *testing.T) {
 		}
 	}
 	address := func(node, link int) string { return string([]byte{'a' + byte(node), '0' + byte(link)}) }
-	if got := fmt.Sprint(w.filter(3, 2, address)); got != "[{b0 100} {b1 100} { 10}]" {
+	if got := fmt.Sprint(w.filter(3, 2, address)); got != "[{b0 100} {b1 100}]" {
 		t.Error(got)
 	}
-	w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 2}).add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 3})
+	w = w.add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 2, Link: -1}).add(fault.Fault{Kind: fault.Loss, Direction: fault.Inbound, Node: 3, Link: -1})
 	if w = w.add(fault.Fault{Kind: fault.Partition, Groups: [][]int{{1}, {2, 3, 4}}}); w.connected(1, 1, 2) || !w.connected(1, 2, 3) || len(w) != 5 {
 		t.Error(w)
 	}

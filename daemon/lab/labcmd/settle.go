@@ -158,6 +158,11 @@ func (l *lab) status() string {
 	}
 	faults := l.network.lines()
 	l.mu.Unlock()
+	if lost, err := l.Overruns(); err != nil {
+		faults = append(faults, err.Error())
+	} else if lost > 0 {
+		faults = append(faults, "the network emulator was overloaded and lost "+plural(lost, "packet"))
+	}
 	if l.plan.Pacemaker {
 		faults = append(faults, l.pacemaker())
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,7 +21,9 @@ import (
 type Cluster struct {
 	*netns.Cluster
 	scenario faults.Scenario
-	active   atomic.Bool // the wires apply their faults
+	// shaping are the scenario's faults of the network. Until they start, standby routes the same ports through the
+	// emulator, because moving ports can take seconds on a busy machine.
+	shaping, standby []fault.Fault
 }
 
 // New builds the cluster of a scenario, with daemon on all nodes except its CNodes. No daemon runs yet.
@@ -47,12 +48,13 @@ func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
 		}
 	}
 	c := &Cluster{Cluster: netns.New(t, opt), scenario: s}
-	for _, n := range c.Members() {
-		inbound, outbound := newShaper(s, n.ID, fault.Inbound), newShaper(s, n.ID, fault.Outbound)
-		if len(inbound.stages)+len(outbound.stages) > 0 {
-			c.insertWire(n, inbound, outbound)
+	for _, f := range s.Faults {
+		if f.Kind.Shapes() {
+			c.shaping = append(c.shaping, f)
+			c.standby = append(c.standby, fault.Fault{Kind: fault.Loss, Node: f.Node})
 		}
 	}
+	c.Shape(s.Seed, c.standby...)
 	return c
 }
 
@@ -63,11 +65,11 @@ func (c *Cluster) Members() []*netns.Node { return c.Nodes[:c.scenario.Nodes] }
 func (c *Cluster) StartFaults() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	stop = func() {
-		c.active.Store(false)
+	stop = sync.OnceFunc(func() {
 		cancel()
 		running.Wait()
-	}
+		c.Shape(c.scenario.Seed, c.standby...)
+	})
 	c.T().Cleanup(stop)
 	undoAtStop := func(undo func()) {
 		running.Go(func() {
@@ -75,7 +77,7 @@ func (c *Cluster) StartFaults() (stop func()) {
 			undo()
 		})
 	}
-	c.active.Store(true)
+	c.Shape(c.scenario.Seed, slices.Concat(c.standby, c.shaping)...)
 	spare := c.Nodes[c.scenario.Nodes:]
 	for _, f := range c.scenario.Faults {
 		switch f.Kind {
