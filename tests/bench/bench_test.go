@@ -20,7 +20,7 @@ func (c comparison) selected(s settings) (rows []load) {
 			l.name = c.net.name + ", " + l.name
 		}
 		if c.net.encrypted && !c.net.gigabit && !l.latency {
-			l.target = max(l.target, 4)
+			l.target = max(l.target, 5)
 		}
 		if l.nodes == c.nodes && s.rows.MatchString(l.name) {
 			rows = append(rows, l)
@@ -84,6 +84,8 @@ func run(c *netns.Cluster, prog string, l load, s settings) (_ result, e error) 
 	switch {
 	case l.latency:
 		mode = "latency"
+	case l.burst:
+		mode = "burst"
 	case l.plain:
 		mode = "plain"
 	}

@@ -24,6 +24,9 @@
 //
 // [TestFailures] and [TestLiveUpgrade] measure interruptions of delivery, and [TestLargeRings] the time to form a ring.
 //
+// The tests named TestDelay... run on the networks of topology_test.go, which have delay or loss. Their latency client is
+// testdata/cpgdelay.c.
+//
 // "make bench" sets -page to docs/performance.md, which describes the method.
 //
 // It answers to test/cpgbench.c of corosync, which knows no second daemon.

@@ -33,7 +33,7 @@ type settings struct {
 
 var (
 	lengthFlag   = flag.Duration("length", 0, "length of one measurement (default 1s for messaging, 2s for services)")
-	repsFlag     = flag.Int("reps", 5, "measurements per daemon and row")
+	repsFlag     = flag.Int("reps", 0, "measurements per daemon and row (default 5, or 3 on networks with delay)")
 	rowsFlag     = flag.String("rows", "", "regular expression for the rows to measure")
 	schedFlag    = flag.String("sched", "yes", "system.sched_rr of both daemons")
 	realtimeFlag = flag.Bool("realtime", false, "run the clients with real-time priority too")
@@ -46,10 +46,10 @@ func readSettings(t testing.TB) settings {
 	harness.Admit(t)
 	rows, err := regexp.Compile(*rowsFlag)
 	harness.Must(t, err)
-	if *lengthFlag < 0 || *repsFlag < 1 {
+	if *lengthFlag < 0 || *repsFlag < 0 {
 		t.Fatal("-length and -reps must be positive")
 	}
-	return settings{cmp.Or(*lengthFlag, 2*time.Second), *repsFlag, rows, *schedFlag, *realtimeFlag, *strictFlag, *pageFlag}
+	return settings{cmp.Or(*lengthFlag, 2*time.Second), cmp.Or(*repsFlag, 5), rows, *schedFlag, *realtimeFlag, *strictFlag, *pageFlag}
 }
 
 // messagingSettings is readSettings with a shorter default length, for the tests that have many rows and use no disk.

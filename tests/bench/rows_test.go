@@ -13,6 +13,7 @@ type load struct {
 	all     bool // every node sends
 	latency bool
 	plain   bool // the client has one thread, which sends and dispatches
+	burst   bool // counted from the first message, without warm-up
 	bytes   int
 	// beside is the size of messages with which the last node floods the ring meanwhile, in a group of its own; 0 if it does not.
 	beside int

@@ -28,9 +28,13 @@ func requireDisk(t *testing.T) {
 
 // newServiceCluster returns three stopped nodes that are configured to run the services.
 func newServiceCluster(t *testing.T, build func(testing.TB, string) string, durable bool, services ...string) *netns.Cluster {
+	return netns.New(t, withServices(t, netns.Options{Nodes: 3, TokenMS: -1}, build, durable, services...))
+}
+
+func withServices(t *testing.T, opt netns.Options, build func(testing.TB, string) string, durable bool, services ...string) netns.Options {
 	dir := t.TempDir()
 	netns.Install(t, dir, build(t, daemonPackage), build(t, pluginPackage))
-	opt := netns.Options{Nodes: 3, TokenMS: -1, Dir: diskDir, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}}
+	opt.Dir, opt.Daemon = diskDir, netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}
 	for _, name := range services {
 		opt.Tail += "service {\nname: " + name + "\n"
 		if name == kvService {
@@ -41,7 +45,7 @@ func newServiceCluster(t *testing.T, build func(testing.TB, string) string, dura
 		}
 		opt.Tail += "}\n"
 	}
-	return netns.New(t, opt)
+	return opt
 }
 
 // awaitService waits until the service runs on exactly the given nodes.
@@ -135,9 +139,8 @@ func (tab *table) report(t *testing.T, s settings) {
 // TestReleasedServices compares in-memory checkpoints and locks with the latest release: its daemon, services and client library.
 func TestReleasedServices(t *testing.T) {
 	s := readSettings(t)
-	released := func(t testing.TB, pkg string) string { return release.Program(t, release.Latest, pkg) }
 	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
-	before := startServiceCluster(t, released, false, checkpointService, "openais_lck")
+	before := startServiceCluster(t, releasedProgram, false, checkpointService, "openais_lck")
 	after := startServiceCluster(t, netns.BuildGo, false, checkpointService, "openais_lck")
 	tab := table{heads: [2]string{release.Latest, "current"}}
 	for _, mode := range []string{"ckpt", "lock"} {

@@ -2,6 +2,7 @@
  * A load for closed process groups, and what comes back of it.
  *
  *   cpgload flood   BYTES SECONDS   one thread sends as fast as it may, one counts
+ *   cpgload burst   BYTES SECONDS   the same, but counted from the first message
  *   cpgload plain   BYTES SECONDS   one thread sends what is taken, then dispatches what is there
  *   cpgload latency BYTES SECONDS   one message in flight; "call" is the sending call alone
  *   cpgload safe    BYTES SECONDS   the same with safe delivery
@@ -71,7 +72,7 @@ static void *reader(void *arg)
 	return NULL;
 }
 
-static void flood(struct iovec *iov, uint64_t length)
+static void flood(struct iovec *iov, uint64_t warmup, uint64_t length)
 {
 	pthread_t thread;
 	cs_error_t err;
@@ -81,7 +82,7 @@ static void flood(struct iovec *iov, uint64_t length)
 	pthread_create(&thread, NULL, reader, NULL);
 	while (!atomic_load(&joined))
 		usleep(1000);
-	start = now() + WARMUP_NS;
+	start = now() + warmup;
 	end = start + length;
 	for (;;) {
 		err = cpg_mcast_joined(handle, CPG_TYPE_AGREED, iov, 1);
@@ -221,7 +222,7 @@ int main(int argc, char **argv)
 	cs_error_t err;
 
 	if (argc < 4 || argc > 5 || (argc == 5 && strlen(argv[4]) > CPG_MAX_NAME_LENGTH)) {
-		fprintf(stderr, "usage: cpgload flood|plain|latency|safe|request BYTES SECONDS [GROUP]\n");
+		fprintf(stderr, "usage: cpgload flood|burst|plain|latency|safe|request BYTES SECONDS [GROUP]\n");
 		return 2;
 	}
 	if (argc == 5) {
@@ -243,7 +244,9 @@ int main(int argc, char **argv)
 	if (!strcmp(argv[1], "safe"))
 		guarantee = CPG_TYPE_SAFE;
 	if (!strcmp(argv[1], "flood"))
-		flood(&iov, length);
+		flood(&iov, WARMUP_NS, length);
+	else if (!strcmp(argv[1], "burst"))
+		flood(&iov, 0, length);
 	else if (!strcmp(argv[1], "plain"))
 		plain(&iov, length);
 	else
