@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -14,6 +15,9 @@ const busyRotation = 150 * time.Microsecond
 
 // streamRotation bounds the time from one visit to the next while the token waits for a streaming client.
 const streamRotation = time.Millisecond
+
+// sharedPeriod is how long after another node's message the token does not wait for a stream that has queued nothing.
+const sharedPeriod = 10 * time.Millisecond
 
 // linger keeps a token that comes back early.
 //
@@ -32,15 +36,22 @@ type linger struct {
 	fn     func()
 	frame  [1][]byte
 	rhythm rhythm
+
+	earliest    clock.Instant // the release of the kept token if no client streams
+	sharedUntil clock.Instant // see sharedPeriod
 }
 
 func (d *Driver) initLinger() {
-	d.linger.alarm = d.cfg.Loop.NewAlarm(d.lingerExpired)
+	d.linger.alarm = d.cfg.Loop.NewAlarm(d.release)
 	d.linger.fn = d.release
+	d.cfg.Loop.OnTurnEnd(d.followStream)
 }
 
 // keep takes the token at the end of frames and reports whether it did.
 func (d *Driver) keep(frames [][]byte) bool {
+	if slices.ContainsFunc(frames, isMulticast) {
+		d.linger.sharedUntil = d.now().Add(sharedPeriod)
+	}
 	if d.cfg.Pipelining == nil || len(frames) == 0 || d.machine.State() != srp.Operational || !d.Hungry() {
 		return false
 	}
@@ -55,6 +66,7 @@ func (d *Driver) keep(frames [][]byte) bool {
 	if !d.cfg.Pipelining() {
 		until = d.linger.rhythm.next(now, d.pg.Idle())
 	}
+	d.linger.earliest = until
 	if until = max(until, d.streamDeadline(now)); now >= until {
 		d.linger.visit = now
 		return false
@@ -65,20 +77,25 @@ func (d *Driver) keep(frames [][]byte) bool {
 	return true
 }
 
-// streamDeadline returns when to check again whether a client is still streaming. It is not after now if the token should leave.
+// streamDeadline returns until when the token waits for a streaming client, or 0.
 func (d *Driver) streamDeadline(now clock.Instant) clock.Instant {
-	if d.cfg.Streaming == nil || !d.cfg.Streaming() {
+	if d.cfg.Streaming == nil || !d.cfg.Streaming() || now < d.linger.sharedUntil && d.pg.Idle() {
 		return 0
 	}
-	return min(now.Add(busyRotation), d.linger.visit.Add(streamRotation))
+	return d.linger.visit.Add(streamRotation)
 }
 
-func (d *Driver) lingerExpired() {
-	if until := d.streamDeadline(d.now()); until > d.now() {
-		d.linger.alarm.Set(until)
-		return
+// followStream moves the release of a kept token when a stream begins or ends. It runs after each
+// iteration of the event loop, which saves the wake-ups of a polling timer.
+func (d *Driver) followStream() {
+	if l := &d.linger; l.kept {
+		l.alarm.Set(max(d.now(), l.earliest, d.streamDeadline(d.now())))
 	}
-	d.release()
+}
+
+func isMulticast(frame []byte) bool {
+	h, err := wire.ParseHeader(frame)
+	return err == nil && h.Type == wire.TypeMcast
 }
 
 // release hands the token that was kept to the machine.

@@ -180,7 +180,23 @@ func TestTokenWaitsWhileAClientStreams(t *testing.T) {
 	r.handle.Receive(frames(token))
 	r.w.RunFor(2 * busyRotation)
 	r.expect()
-	streaming = false
-	r.w.RunFor(busyRotation)
+	r.d.cfg.Loop.Next(func() { streaming = false })
+	r.w.RunFor(time.Microsecond)
 	r.expect("in: step " + token)
+}
+
+func TestPausedStreamDoesNotDelayOtherSenders(t *testing.T) {
+	r, token, _ := lingering(t)
+	r.d.cfg.Streaming = func() bool { return true }
+	m := wire.Mcast{Header: wire.Header{NodeID: 2}}
+	message := string(m.Append(nil))
+	r.handle.Receive(frames(message))
+	r.handle.Receive(frames(token))
+	r.expect("in: step "+message, "in: step "+token)
+
+	r.w.RunFor(sharedPeriod)
+	r.handle.Receive(frames(token))
+	r.expect("in: step " + token)
+	r.handle.Receive(frames(token))
+	r.expect()
 }
