@@ -1,10 +1,12 @@
 package ipcserver
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/loop"
+	"github.com/corosync-go/corosync/libcorosync-go/qbipc"
 )
 
 const (
@@ -13,6 +15,11 @@ const (
 	streamRequests = 4
 	// coalesceDelay is how long the requests of a streaming client accumulate.
 	coalesceDelay = 200 * time.Microsecond
+
+	// bulkRequests is the number of such requests after which a client is a bulk sender for bulkPeriod.
+	// Its stream then continues across events, until it has nothing left to send or to read.
+	bulkRequests = 32
+	bulkPeriod   = 5 * time.Millisecond
 )
 
 // coalescer reads streaming clients on a timer, like interrupt coalescing in a network card.
@@ -26,9 +33,32 @@ type coalescer struct {
 }
 
 // Streaming reports whether a client is sending requests without waiting for their results.
-func (s *Server) Streaming() bool { return len(s.coalescer.conns) > 0 }
+// That includes one that has outrun its own reader, and is throttled until that catches up.
+func (s *Server) Streaming() bool {
+	return len(s.coalescer.conns) > 0 || slices.ContainsFunc(s.queued, func(c *conn) bool { return c.throttle.catchingUp() })
+}
 
-// hold stops polling c, whose request ring is empty, for at most coalesceDelay.
+// coalesce holds c if it is streaming. The last read has returned n of at most limit requests.
+func (c *conn) coalesce(n, limit int, now clock.Instant) {
+	if n > 0 && c.unanswered >= bulkRequests && !c.readOnly {
+		c.bulkUntil = now.Add(bulkPeriod)
+	}
+	switch k, bulk := &c.server.coalescer, now < c.bulkUntil; {
+	case bulk && n == limit:
+		k.hold(c, now)
+		k.alarm.Set(now) // the next iteration reads the rest
+	case bulk && (n > 0 || c.hasUnreadEvents()), n > 0 && n < limit && c.unanswered >= streamRequests:
+		k.hold(c, now)
+	}
+}
+
+// hasUnreadEvents distinguishes a client that is busy dispatching from one that waits for the ring.
+func (c *conn) hasUnreadEvents() bool {
+	l, ok := c.link.(*qbipc.ServerConn)
+	return ok && l.UnreadEvents() > 0
+}
+
+// hold stops polling c for at most coalesceDelay.
 func (k *coalescer) hold(c *conn, now clock.Instant) {
 	if c.coalescing {
 		return

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
@@ -47,8 +48,9 @@ type conn struct {
 
 	lastAsked uint64 `handover:"lastAsked"` // Server.asked at the last request
 
-	unanswered int  `handover:"-"` // requests since the last response or event
-	coalescing bool `handover:"-"` // in Server.coalescer
+	unanswered int           `handover:"-"` // requests since the last response or event
+	bulkUntil  clock.Instant `handover:"-"` // see bulkRequests
+	coalescing bool          `handover:"-"` // in Server.coalescer
 
 	readOnly bool `handover:"-"` // such a connection is not handed over
 	delayed  bool `handover:"-"` // in Server.quota.delayed
@@ -143,8 +145,8 @@ func (c *conn) readBatch() {
 		}
 	case c.later, c.word != service.FlowOpen:
 		c.server.pause(c)
-	case n > 0 && n < limit && c.unanswered >= streamRequests:
-		c.server.coalescer.hold(c, c.server.cfg.Loop.Now())
+	default:
+		c.coalesce(n, limit, c.server.cfg.Loop.Now())
 	}
 }
 

@@ -53,6 +53,9 @@ func (t *throttle) start(now clock.Instant, timeout time.Duration, backlog *queu
 	t.sent, t.owed = 0, 2*backlog.count // allows for messages in flight
 }
 
+// catchingUp reports whether the client is throttled and known to be reading.
+func (t *throttle) catchingUp() bool { return t.active && t.timeout == readTimeout }
+
 // drained records that the client has read n events, possibly none.
 func (t *throttle) drained(now clock.Instant, n int, backlog *queue) {
 	if n > 0 {

@@ -340,6 +340,19 @@ func (c *ServerConn) Pending() (n int) {
 	return int(atomic.LoadInt32(c.dg.ctl.sent(ctlRequest)))
 }
 
+// UnreadEvents is the number of events that the client has not taken yet. The client can falsify it.
+func (c *ServerConn) UnreadEvents() (n int) {
+	if c.fd < 0 {
+		return 0
+	}
+	var err error
+	defer c.protect(debug.SetPanicOnFault(true), &err)
+	if c.dg != nil {
+		return int(atomic.LoadInt32(c.dg.ctl.sent(ctlEvent)))
+	}
+	return int(c.event.Sem().Value())
+}
+
 // Respond answers the client's oldest unanswered request with a message given in parts. Within a handler it first takes the
 // request off the ring, so that the client finds room for its next one.
 //
