@@ -104,6 +104,8 @@ type Params struct {
 	NoUDPSegmentation bool `handover:"NoUDPSegmentation,optional"`
 	// NoQuarantine is set by quarantine: off.
 	NoQuarantine bool `handover:"NoQuarantine,optional"`
+	// NoShortcuts is set by token_shortcuts: off.
+	NoShortcuts bool `handover:"NoShortcuts,optional"`
 
 	KnetPMTUDIntervalS       uint32 `handover:"KnetPMTUDIntervalS"`
 	KnetMTU                  uint32 `handover:"KnetMTU"`                  // bytes; 0 automatic
@@ -403,6 +405,8 @@ func (p *Params) readSwitches(m *icmap.Map, deleted string) {
 	p.NoUDPSegmentation = segmentation == "off" && deleted != "totem.udp_segmentation"
 	quarantine, _ := m.GetString("totem.quarantine")
 	p.NoQuarantine = quarantine == "off" && deleted != "totem.quarantine"
+	shortcuts, _ := m.GetString("totem.token_shortcuts")
+	p.NoShortcuts = shortcuts == "off" && deleted != "totem.token_shortcuts"
 }
 
 // leastSilenceMs leaves nodes that send no heartbeats, such as C nodes, the time for two JOINs within the part of the timeout
@@ -416,7 +420,7 @@ func leastSilenceMs(get func(key string) (uint32, bool)) uint32 {
 // IsParam says whether a change of key changes Params.
 func IsParam(key string) bool {
 	switch key {
-	case "totem.token_coefficient", "totem.quarantine", "totem.silence_timeout", "totem.udp_segmentation", "totem.knet_compression_level", "totem.knet_compression_model":
+	case "totem.token_coefficient", "totem.token_shortcuts", "totem.quarantine", "totem.silence_timeout", "totem.udp_segmentation", "totem.knet_compression_level", "totem.knet_compression_model":
 		return true
 	}
 	for _, list := range [][]param{params, flags} {

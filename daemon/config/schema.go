@@ -219,6 +219,12 @@ var Schema = []Key{
 		With yes, the representative does not hold the token while retransmissions are pending. That repairs loss on an
 		otherwise idle ring sooner, and uses more CPU time and bandwidth for as long as the loss lasts. Set it if single
 		messages are delayed by multiples of hold on a lossy network.`},
+	{Name: "totem.token_shortcuts", Type: str, Default: "on",
+		Values:  []string{"on", "off"},
+		Refusal: "Invalid token_shortcuts value. Should be on or off", Help: `
+		With on, senders under light load get their sequence numbers from a recent sender instead of waiting for the token,
+		and the token visits nearby nodes in a row. Both apply only while all members support them, and none has off. A
+		window_size below 1200 disables the first. Upstream ignores the key.`},
 	{Name: "totem.udp_segmentation", Type: str, Default: "auto",
 		Values:  []string{"auto", "off"},
 		Refusal: "Invalid udp_segmentation value. Should be auto or off", Help: `

@@ -47,6 +47,10 @@ func (n *Node) Hand(s *handover.State) {
 		s.Later("the blackbox is being written")
 		return
 	}
+	if s.Saving() && !n.driver.PrepareHandOver() {
+		s.Later("the ring has not yet suspended its token shortcuts")
+		return
+	}
 	if s.Saving() && n.configSync != nil && !n.configSync.Release() {
 		s.Later("a configuration change is in progress")
 		return

@@ -50,6 +50,8 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		Congestion:                  congestion,
 		Quorum:                      quorumRules{n},
 		NoQuarantine:                t.NoQuarantine,
+		Shortcuts:                   !n.env.CRules,
+		ShortcutsOff:                t.NoShortcuts,
 		StartSeq:                    n.env.StartSeq,
 		Check:                       n.env.Check,
 		CRules:                      n.env.CRules,

@@ -167,9 +167,9 @@ func (r *reloader) Name(id totem.NodeID) (name string, listed bool) {
 	return cmp.Or(name, fmt.Sprintf("node %d", id)), listed
 }
 
-// Multicast implements rekey.Host.
+// Multicast implements rekey.Host. A sequencer would deliver an agreed barrier before any other member has it.
 func (r *reloader) Multicast(body []byte) bool {
-	return !r.n.router.Syncing() && r.n.multicaster(execRekey)(body)
+	return !r.n.router.Syncing() && r.n.multicaster(execRekey, totem.Safe)(body)
 }
 
 // Switch implements rekey.Host.

@@ -28,6 +28,10 @@ func (n *Node) newStats() *stats.Registry {
 		s := n.driver.Stats()
 		stats.Windows(o, &s.SRP)
 	})
+	r.Register(stats.PrefixShortcuts, func(o *stats.Out) {
+		s := n.driver.Stats()
+		stats.Shortcuts(o, &s.SRP)
+	})
 	r.Register(stats.PrefixFormation, func(o *stats.Out) {
 		s := n.driver.Stats()
 		stats.Formation(o, &s.SRP)

@@ -12,6 +12,8 @@ const (
 	PrefixKnet = "stats.knet."
 	// PrefixWindows is not in 3.1, where windows do not change.
 	PrefixWindows = "stats.windows."
+	// PrefixShortcuts has the state of totem.token_shortcuts.
+	PrefixShortcuts = "stats.shortcuts."
 	// PrefixFormation is not in 3.1 either.
 	PrefixFormation = "stats.formation."
 )
@@ -36,6 +38,14 @@ func Windows(o *Out, s *srp.Stats) {
 	o.Uint32("visit", s.Visit)
 	o.String("limited_by", s.Limited.String())
 	o.Bool("token_first", s.TokenFirst)
+}
+
+// Shortcuts emits stats.shortcuts.*.
+func Shortcuts(o *Out, s *srp.Stats) {
+	o.Bool("supported", s.Shortcuts.Supported)
+	o.Uint32("sequencer", uint32(s.Shortcuts.Sequencer))
+	o.Uint32("successor", uint32(s.Shortcuts.Successor))
+	o.Uint64("mcast_tx", s.Shortcuts.Sent)
 }
 
 // Formation emits stats.formation.*: why the ring before this one has ended, and how long there was none.

@@ -167,6 +167,9 @@ func New(seed uint64, plan Plan, opt Options) *Cluster {
 	c.tokens = slices.Clone(plan.TokenMs)
 	c.net = newWires(c.world, seed, plan.Calm)
 	c.net.Tap(c.tap)
+	if plan.Distance > 0 {
+		c.net.SetDistances(plan.distance)
+	}
 	for i := range plan.Nodes {
 		id := totem.NodeID(i + 1)
 		h := &host{c: c, id: id, rate: plan.Rates[i], stored: plan.StoredSeq, older: plan.StoredSeq, late: plan.Late}

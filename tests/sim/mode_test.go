@@ -24,9 +24,10 @@ var (
 	lastingMode      = seedMode{"LASTING", NewLastingPlan}
 	serviceMode      = seedMode{"SERVICES", NewServicePlan}
 	raceMode         = seedMode{"RACES", NewRacePlan}
+	sitesMode        = seedMode{"SITES", NewSitesPlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode, raceMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode, raceMode, sitesMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

@@ -58,6 +58,9 @@ type Plan struct {
 	Story  []Fault
 	// Calm and Rough are the network at rest and in bad times.
 	Calm, Rough simnet.Conditions
+	// Sites has the site of each node, and Distance is the further delay between two sites.
+	Sites    []int
+	Distance time.Duration
 	// ColdStart starts all nodes at once.
 	ColdStart bool
 
@@ -409,7 +412,7 @@ func (p *Plan) Bound() time.Duration {
 		wait += 1200 * time.Millisecond // the longest merge and send_join of ownSettings
 	}
 	// What is synchronised, and what was queued meanwhile, takes rotations.
-	rotation := time.Duration(p.Nodes) * (p.Calm.Delay + p.Calm.Jitter + p.Late)
+	rotation := time.Duration(p.Nodes) * (p.Calm.Delay + p.Calm.Jitter + p.Late + p.Distance)
 	return time.Duration(float64(t+2*consensusOf(token)+wait)*slow*float64(2+bitsOf(p.Nodes))) + (60+p.backlog())*rotation
 }
 

@@ -14,6 +14,7 @@ func All() []string {
 	r.Register(stats.PrefixPG, func(o *stats.Out) { stats.PG(o, 0, 0) })
 	r.Register(stats.PrefixSRP, func(o *stats.Out) { stats.SRP(o, &srp.Stats{}, 0) })
 	r.Register(stats.PrefixWindows, func(o *stats.Out) { stats.Windows(o, &srp.Stats{}) })
+	r.Register(stats.PrefixShortcuts, func(o *stats.Out) { stats.Shortcuts(o, &srp.Stats{}) })
 	r.Register(stats.PrefixKnet, func(o *stats.Out) {
 		if o.Under("handle.") {
 			o.Fields(knet.HandleStats{})

@@ -41,6 +41,9 @@ func (n *Network) carry(s *socket, to *iface, dest netip.AddrPort, data []byte, 
 	if !ok {
 		return
 	}
+	if n.distance != nil {
+		left = left.Add(n.distance(d.way))
+	}
 	copies := 1
 	if n.chance(c.Loss) {
 		copies = 0

@@ -59,6 +59,8 @@ type Network struct {
 	tap     func(w Way, datagram []byte)
 	drop    func(w Way, datagram []byte) bool
 
+	distance func(Way) time.Duration
+
 	free [][]byte
 	idle []*datagram
 }
@@ -77,6 +79,9 @@ func New(world *simloop.World, seed uint64, c Conditions) *Network {
 
 // SetConditions changes the conditions of all ways that have none of their own.
 func (n *Network) SetConditions(c Conditions) { n.usual = c }
+
+// SetDistances adds a propagation delay to each way, whatever its conditions. Heal does not remove it.
+func (n *Network) SetDistances(distance func(Way) time.Duration) { n.distance = distance }
 
 // SetWay gives a way conditions of its own; nil takes them away.
 func (n *Network) SetWay(w Way, c *Conditions) {

@@ -64,6 +64,9 @@ type protocol interface {
 	srp.API
 	Withholding() bool
 	DeliverSafe(now clock.Instant)
+	Sequenced() bool
+	AwaitingSafe()
+	PrepareHandOver(now clock.Instant) bool
 }
 
 // Driver is one node's membership in the ring. It implements service.Ring.
@@ -89,6 +92,7 @@ type Driver struct {
 	wakeSoon    bool     // runWake has been asked for
 	runWakeFn   func()
 	linger      linger
+	batching    batching
 	will        will
 	departure   wire.Departure
 	onDeparture func(totem.NodeID, wire.Departure)
@@ -127,6 +131,7 @@ func join(cfg Config, handler RingHandler, layer *pg.PG, m protocol) *Driver {
 	d.alarm = cfg.Loop.NewAlarm(d.expired)
 	d.runLoopFn = d.runLooped
 	d.runWakeFn = d.runWake
+	d.batching.alarm = cfg.Loop.NewAlarm(d.runWake)
 	d.initLinger()
 	return d
 }

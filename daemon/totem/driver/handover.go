@@ -13,6 +13,12 @@ import (
 // ErrHandover says that a part of totem cannot be handed over.
 var ErrHandover = errors.New("this transport does not support live upgrade")
 
+// PrepareHandOver is repeated before Hand saves the node, until it returns true; see [srp.Machine.PrepareHandOver].
+func (d *Driver) PrepareHandOver() (ready bool) {
+	d.input(func() { ready = d.machine.PrepareHandOver(d.now()) })
+	return ready
+}
+
 // Hand saves the node's membership in the ring with all messages that are under way, between two turns of the loop. Restoring it takes
 // the place of Start.
 func (d *Driver) Hand(s *handover.State) {

@@ -15,6 +15,7 @@ func (d *Driver) Multicast(group string, g totem.Guarantee, parts [][]byte) erro
 	if err := d.pg.Queue(group, g, parts); err != nil {
 		return err
 	}
+	d.batching.queued++
 	d.filled()
 	d.Poke()
 	return nil
@@ -72,15 +73,15 @@ func (d *Driver) Poke() {
 		return
 	}
 	// While outputs are executed the token may be about to be held, so the question is asked afterwards.
-	if d.executing || d.machine.TokenHeld() {
+	if d.executing || d.machine.TokenHeld() || d.machine.Sequenced() {
 		d.wakeSoon = true
 		d.cfg.Loop.Next(d.runWakeFn)
 	}
 }
 
 func (d *Driver) runWake() {
-	d.wakeSoon = false
-	if d.stopped || !d.machine.TokenHeld() {
+	d.wakeSoon = d.machine.Sequenced() && d.batching.wait(d.now())
+	if d.wakeSoon || d.stopped || !d.machine.TokenHeld() && !d.machine.Sequenced() {
 		return
 	}
 	d.machine.Wake(d.now())

@@ -11,6 +11,7 @@ type awaiting struct {
 // AwaitSafe calls fn once all members have what was handed up here until now. If the ring ends before, it never does: the next
 // configuration has those who have it too.
 func (d *Driver) AwaitSafe(fn func()) {
+	d.machine.AwaitingSafe()
 	d.awaiting = append(d.awaiting, awaiting{d.machine.Delivered(), fn})
 }
 

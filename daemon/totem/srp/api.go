@@ -68,6 +68,9 @@ type Config struct {
 	NoQuarantine bool
 	// Echo is set if the caller executes [Echo]. Start.
 	Echo bool
+	// Shortcuts enables the sequencer and the route. It needs Adapt, and a caller that heeds [Machine.Sequenced] and uses
+	// [Machine.PrepareHandOver]. Start. ShortcutsOff makes the ring do without them [token_shortcuts].
+	Shortcuts, ShortcutsOff bool
 
 	// StartSeq is the number before the first message and the first token of each ring. All nodes must agree; it is 0
 	// except in tests of the wrap-around. Start.
@@ -86,8 +89,8 @@ type Config struct {
 // buggify reports whether a rare path is to be taken. It is a nil check outside of simulations.
 func (c *Config) buggify(place string) bool { return c.Buggify != nil && c.Buggify(place) }
 
-// Source is where the frames to be sent come from; pg.PG is one. The machine calls it during Step only, when it has the
-// token.
+// Source is where the frames to be sent come from; pg.PG is one. The machine calls it during Step, when it has the
+// token, and with Config.Shortcuts during other inputs too.
 type Source interface {
 	// Flush closes the frame that is being packed. It is called at each accepted token, before flow control.
 	Flush()

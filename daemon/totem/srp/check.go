@@ -17,6 +17,7 @@ func (m *Machine) invariants(assert assertion) {
 	m.order.check(m.members.state == Operational, assert)
 	m.recovery.check(m.members.state, assert)
 	m.flow.check(m.id, m.members.newMemb, assert)
+	m.checkShortcuts(assert)
 	m.detector.Check(m.lastRing(), assert)
 	assert(len(m.outputs) == 0 || len(m.control) < 1<<24, "too many control frames are queued")
 }

@@ -58,7 +58,12 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 	if !m.store(m.members.state, in, frame) {
 		return
 	}
-	m.timers.stop(timerCancel) // the token is moving
+	if !m.Sequenced() {
+		m.timers.stop(timerCancel) // the token is moving
+	}
+	if m.short != nil {
+		m.short.traffic.Frame(in.SystemFrom, in.Guarantee == totem.Safe)
+	}
 	m.order.received(m.members.state, in.Seq)
 	if m.members.state == Recovery && m.cfg.uses(ruleRecoverOnce) {
 		m.recovery.noteRecovered(&m.order, in.Payload)
@@ -126,6 +131,9 @@ func (m *Machine) deliverTo(end, stable seq.Num) {
 }
 
 func (m *Machine) deliverItem(it *item) {
+	if len(it.frame) == wire.McastHeaderLen { // a granted number that was not needed
+		return
+	}
 	m.stats.Delivered++
 	m.emit(Output{Kind: Deliver, From: it.source, Foreign: it.foreign, Frame: it.frame[wire.McastHeaderLen:]})
 }

@@ -16,10 +16,17 @@ type flowState struct {
 	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
 	milestone milestone     `handover:"-"`
 	wasIdle   bool          `handover:"-"` // at that visit, so the token may have been held since
+	loaded    bool          `handover:"-"` // the rotation before that visit carried bursts
+	fast      time.Duration `handover:"-"` // the last wait for a fast retransmission
 }
 
 // restart forgets the last ring.
 func (f *flowState) restart() { *f = flowState{} }
+
+func (f *flowState) unloadedRotation() time.Duration { return f.pace.base() }
+
+// forgetRotation excludes the current rotation from the measurements.
+func (f *flowState) forgetRotation() { f.lastVisit = 0 }
 
 // received takes a new message, and duplicate one that was retransmitted for another node.
 func (f *flowState) received(from totem.NodeID) { f.pace.heard(from) }
@@ -32,11 +39,14 @@ func (f *flowState) windows(c *Config) (visit, window uint32) { return f.pace.wi
 // rotation. idle is set if the token may be held before the next visit.
 func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle bool, members int, backlog uint32) (allowed, window uint32) {
 	rotation := f.sinceToken(now)
-	if c.Adapt && !f.wasIdle {
-		f.pace.age(rotation, t.FCC == 0)
+	if f.wasIdle {
+		rotation = 0
 	}
-	f.wasIdle = idle
-	f.pace.visit(c, t, rotation, members, backlog, &f.flow)
+	if c.Adapt && rotation > 0 {
+		f.pace.age(rotation, t.FCC == 0 || t.FCC <= uint32(members) && rotation >= slowRotation)
+	}
+	f.wasIdle, f.loaded = idle, t.Backlog > 2*uint32(members)
+	f.pace.visit(c, t, rotation, backlog, &f.flow)
 	visit, window := f.windows(c)
 	allowed = f.flow.allowed(c, t, visit, window, members, backlog)
 	if allowed > 1 && c.buggify("one message per visit") {

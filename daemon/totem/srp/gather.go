@@ -38,6 +38,8 @@ func (m *Machine) enterGather(why Reason) {
 		m.outageSince, m.stats.Reason = m.order.outageStart(&m.cfg, m.now, m.detector.Suspicion.Probing()), why
 	}
 	m.order.suspend()
+	m.short = nil
+	m.capability.ringEnded()
 	m.recovery.abandon()
 	m.members.propose(&m.cfg, m.now, m.detector.Clique().Shut)
 	m.keepQuorum()
@@ -48,7 +50,7 @@ func (m *Machine) enterGather(why Reason) {
 	m.sendJoinDelayed()
 	m.start(timerJoin, m.cfg.Join)
 	m.start(timerConsensus, m.members.consensusTimeout(&m.cfg, m.rnd))
-	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerCancel} {
+	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerCancel, timerFast, timerRequest} {
 		m.timers.stop(t)
 	}
 	m.log.Debugf("entering GATHER state from %d(%s).", why, why)

@@ -39,6 +39,8 @@ type deadlines struct {
 	silence    *clock.Instant `handover:"silence"`
 	cancel     *clock.Instant `handover:"hold_cancel,optional"`
 	round      *clock.Instant `handover:"-"` // the detector restarts its probes
+	fast       *clock.Instant `handover:"-"` // retransmit covers it
+	request    *clock.Instant `handover:"-"`
 }
 
 func (d *deadlines) byTimer() [numTimers]**clock.Instant {
@@ -46,13 +48,17 @@ func (d *deadlines) byTimer() [numTimers]**clock.Instant {
 		timerToken: &d.token, timerWarning: &d.warning, timerRetransmit: &d.retransmit, timerHold: &d.hold,
 		timerJoin: &d.join, timerSendJoin: &d.sendJoin, timerConsensus: &d.consensus, timerMerge: &d.merge,
 		timerPause: &d.pause, timerHeartbeat: &d.heartbeat, timerCall: &d.probe, timerSilence: &d.silence,
-		timerCancel: &d.cancel, timerProbe: &d.round,
+		timerCancel: &d.cancel, timerProbe: &d.round, timerFast: &d.fast, timerRequest: &d.request,
 	}
 }
 
 // Hand saves the machine, or restores it in place of a new one. That is done between two inputs. The outputs of the last one have
 // been executed.
 func (m *Machine) Hand(s *handover.State) {
+	if s.Saving() && !m.capability.released() {
+		s.Later("the ring has not yet suspended its token shortcuts")
+		return
+	}
 	saved := savedMachine{Machine: *m}
 	if s.Saving() {
 		saved.saveTimers()

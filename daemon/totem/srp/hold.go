@@ -7,12 +7,16 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// Wake releases a held token, because there is something to send.
+// Wake releases a held token, because there is something to send. With a sequencer it also sends that.
 func (m *Machine) Wake(now clock.Instant) {
-	if m.begin(now) && m.order.tokenHeld {
-		m.cancelHold()
-		m.end()
+	if !m.begin(now) || !m.order.tokenHeld && !m.Sequenced() {
+		return
 	}
+	m.sendPending(false)
+	if m.cancelHold(); m.Sequenced() {
+		m.deliver()
+	}
+	m.end()
 }
 
 // cancelHold asks the representative, which may be this node, to send on the token that it holds.
@@ -65,6 +69,9 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		if m.receiveSlice(trailer, c.Foreign) || m.receiveInstalled(c.NodeID, trailer, c.Foreign) || m.receiveProbe(c.NodeID, trailer, c.Foreign) {
 			return
 		}
+		if m.receiveSequencing(c.NodeID, trailer, c.Foreign) || m.receiveRoundTrip(c.NodeID, trailer, c.Foreign) {
+			return
+		}
 		if m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {
 			return
 		}
@@ -91,7 +98,10 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 }
 
 func (m *Machine) holdCancelled() {
-	m.order.holdCancelled()
+	held := m.order.seqUnchanged > 0
+	if m.order.holdCancelled(); held {
+		m.startFastRetransmit(true)
+	}
 	m.detector.Waiting(m.now)
 	if m.members.isRep(m.id) {
 		m.retransmitExpired()

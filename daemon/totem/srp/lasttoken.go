@@ -30,6 +30,9 @@ func (o *ordering) accept(state State, t *wire.Token, rep bool, holdAfter int) (
 	return previousARU
 }
 
+// forgetRotation keeps the next token from confirming any message.
+func (o *ordering) forgetRotation() { o.lastARU, o.safe.whole = o.safe.all, false }
+
 // glance learns which messages are safe from a token that will be accepted later.
 func (o *ordering) glance(t *wire.Token) {
 	if !t.TokenSeq.LTE(o.tokenSeq) {

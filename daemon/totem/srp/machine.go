@@ -33,6 +33,10 @@ type Machine struct {
 	slices   sliceState        `handover:"-"`
 	forecast forecast          `handover:",inline"`
 
+	// A hand-over waits until the ring depends on neither.
+	short      *shortcuts `handover:"-"`
+	capability capability `handover:"-"`
+
 	started         bool `handover:"started"`
 	left            bool `handover:"left"`
 	waitingTransAck bool `handover:"waitingTransAck"`
@@ -65,6 +69,8 @@ type Machine struct {
 		cancel wire.HoldCancel
 		lists  proposal // of join
 		later  [][]byte // tokens of a batch
+
+		shortcuts wire.Shortcuts // of token
 	} `handover:"-"`
 }
 
@@ -202,7 +208,7 @@ func (m *Machine) Reconfigure(cfg Config) {
 	old := &m.cfg
 	cfg.NodeID, cfg.StoredSeq, cfg.NetMTU, cfg.StartSeq = old.NodeID, old.StoredSeq, old.NetMTU, old.StartSeq
 	cfg.HeartbeatFailuresAllowed, cfg.MaxNetworkDelay = old.HeartbeatFailuresAllowed, old.MaxNetworkDelay
-	cfg.Congestion, cfg.Echo = old.Congestion, old.Echo
+	cfg.Congestion, cfg.Echo, cfg.Shortcuts = old.Congestion, old.Echo, old.Shortcuts
 	cfg.normalize()
 	m.cfg = cfg
 	m.configureDetector()
@@ -232,6 +238,7 @@ func (m *Machine) Stats(now clock.Instant) Stats {
 	s := m.stats
 	s.FirewallEnabledOrNICFailure = s.ContinuousGather > continuousGatherMax
 	m.visits.fill(&s, now)
+	s.Shortcuts = m.shortcutStats()
 	s.Visit, s.Window = m.flow.windows(&m.cfg)
 	s.Limited, s.TokenFirst = m.flow.pace.limit, m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	return s

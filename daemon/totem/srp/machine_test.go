@@ -332,7 +332,7 @@ func TestStats(t *testing.T) {
 		t.Errorf("mean %d ms, last %v", s.MttRxToken, s.TimeSinceTokenLastReceived)
 	}
 	w.node(1).m.ClearStats()
-	if s := w.node(1).m.Stats(w.now); s != (Stats{Window: 50, Visit: 17}) {
+	if s := w.node(1).m.Stats(w.now); s != (Stats{Window: 50, Visit: 17, Shortcuts: ShortcutStats{Successor: 2}}) {
 		t.Errorf("%+v", s)
 	}
 }

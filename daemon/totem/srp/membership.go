@@ -240,6 +240,9 @@ func (s *membership) commitTo(c wire.CommitToken) {
 	s.ring, s.seqMax = c.Ring, c.Ring.Seq
 }
 
+// reroute changes this node's successor on an installed ring.
+func (s *membership) reroute(successor totem.NodeID) { s.target = successor }
+
 // confirmedBy reports whether all members of the new ring have filled in a commit token. An incomplete one is a duplicate of
 // the first rotation.
 func (s *membership) confirmedBy(c *wire.CommitToken) bool {

@@ -82,25 +82,26 @@ func (o *ordering) received(state State, s seq.Num) {
 // originate gives a frame its header with the token's next number, which must be in range, and takes ownership of it.
 func (o *ordering) originate(state State, t *wire.Token, self totem.NodeID, frame []byte, g totem.Guarantee) {
 	t.Seq = t.Seq.Next()
-	wire.PutMcastHeader(frame, &wire.Mcast{
-		Header:     wire.Header{NodeID: self, Encapsulated: state == Recovery},
-		SystemFrom: self, Seq: t.Seq, ThisSeqno: o.thisSeqno, Ring: t.Ring, Guarantee: g,
-	})
-	o.thisSeqno++
-	o.queue(state).put(t.Seq, item{frame: frame, systemFrom: self, source: self})
+	o.originateAt(state, t.Ring, t.Seq, self, frame, g)
 	o.high = t.Seq
 }
 
+// originateAt is originate with a number that this node owns. The caller raises high.
+func (o *ordering) originateAt(state State, ring totem.RingID, s seq.Num, self totem.NodeID, frame []byte, g totem.Guarantee) {
+	wire.PutMcastHeader(frame, &wire.Mcast{
+		Header:     wire.Header{NodeID: self, Encapsulated: state == Recovery},
+		SystemFrom: self, Seq: s, ThisSeqno: o.thisSeqno, Ring: ring, Guarantee: g,
+	})
+	o.thisSeqno++
+	o.queue(state).put(s, item{frame: frame, systemFrom: self, source: self})
+}
+
 // request adds to the token what this node misses, and returns the number of new requests. A message is requested when it was
-// missing at some visits: it may have been overtaken by the token.
-func (o *ordering) request(c *Config, state State, t *wire.Token, tokenFirst bool, partial *sliceState) uint64 {
+// missing at that many visits: it may have been overtaken by the token.
+func (o *ordering) request(c *Config, state State, t *wire.Token, visits uint32, partial *sliceState) uint64 {
 	limit := wire.MaxRTR
 	if c.buggify("retransmit list full") {
 		limit = min(len(t.RTR)+1, limit)
-	}
-	visits := uint32(c.MissCountConst)
-	if tokenFirst {
-		visits = max(visits, missing)
 	}
 	q, before := o.queue(state), len(t.RTR)
 	for n, s := t.Seq.Sub(o.aru), o.aru.Next(); n > 0 && len(t.RTR) < limit && q.inRange(s); n, s = n-1, s.Next() {

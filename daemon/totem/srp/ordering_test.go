@@ -74,7 +74,7 @@ func TestOrderingRequestsAfterSomeVisits(t *testing.T) {
 		var partial sliceState
 		var got []uint64
 		for range want {
-			got = append(got, o.request(&Config{MissCountConst: 2}, Operational, &token, tokenFirst, &partial))
+			got = append(got, o.request(&Config{}, Operational, &token, new(flowState).missVisits(&Config{MissCountConst: 2}, tokenFirst), &partial))
 		}
 		expectList(t, "new requests", got, want...)
 		expectList(t, "requests", token.RTR, wire.RTR{Ring: firstRing, Seq: seq.New(2)}, wire.RTR{Ring: firstRing, Seq: seq.New(4)})

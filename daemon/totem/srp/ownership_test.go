@@ -20,7 +20,7 @@ var parts = [][]string{
 	{"recoveryState", "recoverySource"},
 	{"flowState", "flowControl", "pace", "drift", "tokenFirst", "milestone"},
 	{"sliceState", "partialFrame"},
-	{"forecast"}, {"pauseDetector"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
+	{"capability"}, {"forecast"}, {"pauseDetector"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
 }
 
 // importedReaders are the methods of imported types that are known to change nothing. Loading the imports would take seconds.

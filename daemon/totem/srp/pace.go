@@ -13,7 +13,7 @@ import (
 //
 //	loss      The token asks for messages, or some come again. A few are the network's; more are a receiver's that is overrun.
 //	rotation  A message of another node waits for the token. So a rotation may take a few times as long as one
-//	          in which hardly anything is sent. All nodes make such ones at the same time, now and then, to measure that.
+//	          in which hardly anything is sent. Each ring begins with such ones.
 const (
 	startWindow = 50 // messages in one rotation
 	startVisit  = 17 // messages in one visit
@@ -36,10 +36,7 @@ const (
 	quickVisits    = 1000
 	few            = 4
 
-	// At the end of each calmTokens tokens, and more often at first, there are calmRotations rotations with one message in a visit, or none.
 	// A careful step comes after as many visits as carefulVisits.
-	calmTokens    = 1 << 13
-	calmRotations = 4
 	carefulVisits = 8
 )
 
@@ -72,12 +69,14 @@ type pace struct {
 	deaf    int          `handover:"deaf"`   // visits for which loss is no news: what was lost is still being asked for
 	quick   int          `handover:"quick"`  // visits for which rotations are to be short
 
-	took   time.Duration `handover:"took"`  // a rotation, smoothed
-	least  time.Duration `handover:"least"` // shortest rotation of this period, 0 if there was none
-	last   time.Duration `handover:"last"`  // the same of the period before
+	took  time.Duration `handover:"took"`  // a rotation, smoothed
+	least time.Duration `handover:"least"` // shortest rotation, 0 if there was none
+	drift drift         `handover:"-"`
+
+	// Unused, but earlier releases require them in a rollback.
+	last   time.Duration `handover:"last"`
 	period uint32        `handover:"period"`
 	calm   bool          `handover:"calm"`
-	drift  drift         `handover:"-"`
 }
 
 // windows returns how many messages may be sent in one visit and in one rotation.
@@ -85,12 +84,6 @@ func (p *pace) windows(c *Config) (visit, window uint32) {
 	visit, window = uint32(c.MaxMessages), uint32(c.WindowSize)
 	if !c.Adapt {
 		return visit, window
-	}
-	if p.calm {
-		if c.NetMTU > 2*usualFrame && max(p.base(), p.drift.shortest) < slowRotation {
-			return 0, window // a large frame takes longer than the rotation
-		}
-		return 1, window
 	}
 	grown := p.size()
 	return min(visit, startVisit*grown/paceUnit), min(window, startWindow*max(grown, paceUnit)/paceUnit)
@@ -112,19 +105,18 @@ func (p *pace) heard(from totem.NodeID) {
 }
 
 // visit takes note of a token that has arrived, a rotation after the last one.
-func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, members int, backlog uint32, f *flowControl) {
+func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, backlog uint32, f *flowControl) {
 	if !c.Adapt {
 		return
 	}
 	lost := uint32(len(t.RTR)) + p.again
 	senders := p.senders
 	p.again, p.senders, p.sender = 0, 0, 0
-	calm := p.calm
-	p.measure(t.TokenSeq.Uint32(), rotation, members)
+	p.measure(rotation)
 	p.deaf, p.quick = max(p.deaf-1, 0), max(p.quick-1, 0)
 	visit, window := p.windows(c)
 	grown := p.size()
-	if !calm && !p.calm && senders > 0 && f.others(t) <= few*senders {
+	if senders > 0 && f.others(t) <= few*senders {
 		p.quick = quickVisits
 	}
 	slack := rotationSlack
@@ -136,7 +128,7 @@ func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, members i
 	if grown <= lossyPace {
 		noise += t.FCC / 16
 	}
-	if p.steady++; p.calm || backlog <= visit {
+	if p.steady++; backlog <= visit {
 		p.steady = 0
 	}
 	// What others send on average this node may send, too.
@@ -149,7 +141,7 @@ func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, members i
 		}
 		p.careful = true
 		p.limit = LimitLoss
-	case p.calm || p.deaf > 0:
+	case p.deaf > 0:
 	case behind:
 		grown = min(grown*(f.others(t)/senders)/f.trc, 2*grown)
 	case p.took > longest:
@@ -179,33 +171,20 @@ func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, members i
 }
 
 // measure keeps the time of a rotation.
-func (p *pace) measure(token uint32, rotation time.Duration, members int) {
-	if n := token / calmTokens; n != p.period {
-		p.period, p.last, p.least = n, p.least, 0
-	}
-	every := uint32(calmTokens)
-	if p.period == 0 {
-		every /= 16 // a ring may begin with much to send
-	}
-	p.calm = token%every >= every-min(uint32(calmRotations*members), every/8) || p.drift.probes > 0
+func (p *pace) measure(rotation time.Duration) {
 	if rotation <= 0 {
 		return
 	}
 	if p.least == 0 || rotation < p.least {
 		p.least = rotation
 	}
-	// One that was held up, as a held token is, counts as a slow one, and no more.
+	// One that was held up counts as a slow one, and no more.
 	rotation = min(rotation, 2*(rotationFactor*p.base()+rotationSlack))
 	p.took += (rotation - p.took) / 8
 }
 
 // base is the time of a rotation without messages.
-func (p *pace) base() time.Duration {
-	if p.last == 0 || p.least != 0 && p.least < p.last {
-		return p.least
-	}
-	return p.last
-}
+func (p *pace) base() time.Duration { return p.least }
 
 // sinceToken is the time since the last token, 0 if that was of another ring.
 func (f *flowState) sinceToken(now clock.Instant) (d time.Duration) {

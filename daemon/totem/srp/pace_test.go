@@ -33,6 +33,10 @@ func newWireRing(base, frame time.Duration, backlog ...uint32) *wireRing {
 	r.cfg.normalize()
 	r.flows, r.paces = make([]flowControl, len(backlog)), make([]pace, len(backlog))
 	r.sent, r.last = make([]int, len(backlog)), make([]time.Duration, len(backlog))
+	for i := range r.paces {
+		r.paces[i].measure(base) // in the recovery
+	}
+	r.now = base
 	return r
 }
 
@@ -45,7 +49,7 @@ func (r *wireRing) rotate(n int) {
 		for i := range r.paces {
 			r.tok.TokenSeq = r.tok.TokenSeq.Next()
 			f, p := &r.flows[i], &r.paces[i]
-			p.visit(&r.cfg, &r.tok, r.now-r.last[i], len(r.paces), r.backlog[i], f)
+			p.visit(&r.cfg, &r.tok, r.now-r.last[i], r.backlog[i], f)
 			r.last[i] = r.now
 			visit, window := p.windows(&r.cfg)
 			k := min(f.allowed(&r.cfg, &r.tok, visit, window, len(r.paces), r.backlog[i]), r.backlog[i])

@@ -8,8 +8,8 @@ const (
 	driftTime    = time.Second
 	driftSamples = 8
 
-	// Beyond slowRotation, a frame adds little to a rotation, and clients would notice if none were sent.
-	slowRotation = 20 * time.Millisecond
+	// One frame per member does not explain a slowRotation.
+	slowRotation = 5 * time.Millisecond
 )
 
 // drift notices that the round trip has risen. Counting tokens is not enough: the slower the ring, the longer that takes.
@@ -17,10 +17,8 @@ type drift struct {
 	elapsed  time.Duration
 	samples  int
 	shortest time.Duration
-	// unloaded is set once a rotation has carried no message. Otherwise the ring's own traffic may be the cause, and this
-	// node holds back for some rotations, which probes counts. All nodes see the same rotations, and do so together.
+	// unloaded is set once a rotation has carried too little for the ring's own traffic to be the cause.
 	unloaded bool
-	probes   int
 }
 
 // observe takes a rotation. It returns the new estimate if base has expired, and otherwise 0.
@@ -33,10 +31,7 @@ func (d *drift) observe(rotation, base time.Duration, unloaded bool) (estimate t
 		d.shortest = rotation
 	}
 	d.elapsed, d.samples, d.unloaded = d.elapsed+rotation, d.samples+1, d.unloaded || unloaded
-	if d.elapsed < driftTime || d.samples < driftSamples {
-		return 0
-	}
-	if d.probes++; d.probes > calmRotations || d.unloaded && d.probes == 1 {
+	if d.elapsed >= driftTime && d.samples >= driftSamples && d.unloaded {
 		estimate, *d = d.shortest, drift{}
 	}
 	return estimate
@@ -45,6 +40,6 @@ func (d *drift) observe(rotation, base time.Duration, unloaded bool) (estimate t
 // age replaces an expired estimate. It must not be given a rotation in which the token was held.
 func (p *pace) age(rotation time.Duration, unloaded bool) {
 	if estimate := p.drift.observe(rotation, p.base(), unloaded); estimate != 0 {
-		p.least, p.last, p.took, p.careful = estimate, 0, estimate, false
+		p.least, p.took, p.careful = estimate, estimate, false
 	}
 }

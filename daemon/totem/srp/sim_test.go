@@ -171,6 +171,7 @@ type world struct {
 
 	config    func(*Config)
 	delay     func() time.Duration
+	distance  func(from, to totem.NodeID) time.Duration // optional, added to delay
 	ackDelay  func() time.Duration
 	loss, dup float64
 	again     bool // the frame that is being sent is marked Again
@@ -374,9 +375,13 @@ func (w *world) transmit(from, to *node, frame []byte) {
 	if from.foreign != to.foreign {
 		f = swapFrame(w.t, f)
 	}
+	left := w.now
+	if w.distance != nil {
+		left = left.Add(w.distance(from.id, to.id))
+	}
 	for range copies {
 		w.order++
-		heap.Push(&w.net, packet{at: w.now.Add(w.delay()), order: w.order, to: to, life: to.life, frame: f})
+		heap.Push(&w.net, packet{at: left.Add(w.delay()), order: w.order, to: to, life: to.life, frame: f})
 	}
 }
 

@@ -50,6 +50,8 @@ type Stats struct {
 	Limited Limit  `handover:"Limited"`
 	// TokenFirst says that the token goes ahead of the messages.
 	TokenFirst bool `handover:"TokenFirst"`
+	// Shortcuts restarts with a live upgrade.
+	Shortcuts ShortcutStats `handover:"-"`
 
 	// Reason is why the ring before this one has ended, Formation how long there was none.
 	Reason    Reason        `handover:"Reason"`

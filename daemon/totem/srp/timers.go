@@ -24,6 +24,8 @@ const (
 	timerSilence                 // next step of silence_timeout
 	timerCancel                  // a TOKEN_HOLD_CANCEL is repeated
 	timerProbe                   // next round of the probes that find the cause of a stall
+	timerFast                    // the last token is sent again, ahead of timerRetransmit
+	timerRequest                 // a request to the sequencer is repeated
 	numTimers
 )
 
@@ -115,6 +117,11 @@ func (m *Machine) expire(which timer) {
 		}
 	case timerRetransmit:
 		m.tokenMissing()
+	case timerFast:
+		m.fastRetransmit()
+	case timerRequest:
+		m.sendPending(true)
+		m.deliver()
 	case timerHold:
 		if m.members.state == Operational || m.members.state == Recovery {
 			m.resendToken()

@@ -13,7 +13,7 @@ import (
 // tokens of other rings or by duplicates.
 func (m *Machine) receiveToken(frame []byte) bool {
 	t := &m.in.token
-	if err := t.Parse(frame); err != nil {
+	if err := m.parseToken(frame); err != nil {
 		m.malformed(frame, err)
 		return false
 	}
@@ -28,6 +28,12 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		m.stats.RxDuplicate++
 		return false
 	}
+	if a := m.in.shortcuts.Appointment; !m.plausible(a) {
+		m.dropped()
+		return false
+	} else if a.Node != 0 {
+		t.Seq = seq.Max(t.Seq, m.order.high) // the sequencer assigns numbers while the token travels
+	}
 	// A token that is behind this node, or ahead of it by more than a queue, was not made by this protocol. Neither was one
 	// whose aru somebody has lowered who is not here to raise it again.
 	if t.Seq.Sub(m.order.aru) >= queueSize || t.ARUAddr != 0 && !m.members.newMemb.has(t.ARUAddr) {
@@ -35,18 +41,22 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return false
 	}
 
+	mayAssign, early := m.beginShortcuts(t)
 	m.detectIdle(t.Seq)
 	rep := m.members.isRep(m.id)
 	previousARU := m.order.accept(m.members.state, t, rep, m.cfg.SeqnoUnchangedConst)
 	forward := !(rep && m.order.tokenHeld)
 
-	m.src.Flush()
+	if mayAssign {
+		m.src.Flush()
+	}
 	m.slices.visit(t, frame, m.order.aru)
 	backlog := m.backlog()
 	m.visits.record(m.now, backlog)
 	members := len(m.members.membersOnRing())
 	m.cfg.congestion().Visit(seq.Min(t.ARU, previousARU), members, m.cfg.tokenTimeout(m.heartbeat))
 	allowed, window := m.flow.beginVisit(&m.cfg, m.now, t, m.order.tokenHeld, members, backlog)
+	allowed = min(allowed, uint32(max(m.cfg.MaxMessages-int(early), 0)))
 	tokenFirst := m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	// A token that overtakes a retransmission makes the next node request the message again.
 	first := forward && len(t.RTR) == 0 && !m.cfg.congestion().Paced() && m.cfg.isBurst(allowed, backlog) && tokenFirst
@@ -56,14 +66,17 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	served := m.serveRequests(t, allowed)
 	allowed -= served
-	m.stats.RetransRequest += m.order.request(&m.cfg, m.members.state, t, tokenFirst, &m.slices)
+	m.stats.RetransRequest += m.order.request(&m.cfg, m.members.state, t, m.flow.missVisits(&m.cfg, tokenFirst), &m.slices)
 	if m.cfg.CancelTokenHoldOnRetransmit && (len(t.RTR) > 0 || served > 0) && m.order.endHold() {
 		forward = true
 	}
 	if m.order.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
 		allowed = 0
 	}
-	sent := m.sendNew(t, allowed)
+	sent := early
+	if mayAssign {
+		sent += m.sendNew(t, allowed)
+	}
 	m.flow.endVisit(t, served+sent)
 	m.order.updateTokenARU(t, previousARU, m.id)
 	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
@@ -75,6 +88,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return true
 	}
 
+	probe, taken := m.endShortcuts(t, sent, mayAssign)
 	m.order.advanceToken(m.now, t)
 	if m.members.state == Recovery {
 		m.recoveryVisit(t)
@@ -91,6 +105,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	m.startToken()
 	m.startRetransmit()
+	m.startFastRetransmit(true)
 	m.watchToken()
 	m.endCancel()
 	if rep && m.order.tokenHeld {
@@ -101,6 +116,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if forward && m.heartbeat > 0 {
 		m.start(timerHeartbeat, m.heartbeat)
 	}
+	m.followToken(probe, taken)
 	if m.Withholding() && m.order.safe.whole { // all members have the message, and only the token can tell them so
 		m.cancelHold()
 	}
@@ -125,6 +141,9 @@ func (m *Machine) passToken(t *wire.Token, forward bool) {
 	m.control = t.Append(m.control)
 	if len(t.RTR) > 0 && m.cfg.usesSlices() {
 		m.control = wire.AppendSliceSets(m.control, m.slices.wanted)
+	}
+	if m.short != nil {
+		m.control = m.in.shortcuts.Append(m.control)
 	}
 	m.sendToken(m.control.since(from), forward)
 	if forward {
@@ -168,14 +187,23 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
 			break
 		}
 		m.order.originate(state, t, m.id, frame, guarantee)
-		m.emit(Output{Kind: Multicast, Frame: frame})
-		m.cfg.congestion().Sending(t.Seq, len(frame), Original)
-		if state != Recovery {
-			m.stats.McastTx++
-		}
-		m.stats.McastRx++ // in C the message comes back and is counted
+		m.multicastNew(t.Seq, frame, guarantee)
 		sent++
 	}
 	m.order.updateARU(state)
 	return sent
+}
+
+// multicastNew sends message s of this node for the first time.
+func (m *Machine) multicastNew(s seq.Num, frame []byte, g totem.Guarantee) {
+	m.emit(Output{Kind: Multicast, Frame: frame})
+	m.cfg.congestion().Sending(s, len(frame), Original)
+	if m.members.state != Recovery {
+		m.stats.McastTx++
+	}
+	m.stats.McastRx++ // in C the message comes back and is counted
+	if m.short != nil {
+		m.short.sender.Sent(s, len(frame))
+		m.short.traffic.Frame(m.id, g == totem.Safe)
+	}
 }

@@ -70,14 +70,22 @@ func AppendSliceSets(dst []byte, sets []SliceSet) []byte {
 	return dst
 }
 
+// trailers divides what follows the requests of t into the slice sets, if any, and the rest.
+func (t *Token) trailers(frame []byte) (sets, rest []byte) {
+	rest = frame[TokenLen+len(t.RTR)*rtrLen:]
+	if n := 4 + 8*len(t.RTR); len(rest) >= n && u32(rest, t.Foreign) == sliceSetsMagic {
+		return rest[4:n], rest[n:]
+	}
+	return nil, rest
+}
+
 // SliceSets appends one set for each request of t, which was parsed from frame. Without the trailer they are WholeFrame.
 func (t *Token) SliceSets(dst []SliceSet, frame []byte) []SliceSet {
-	trailer := frame[TokenLen+len(t.RTR)*rtrLen:]
-	present := len(trailer) == 4+8*len(t.RTR) && u32(trailer, t.Foreign) == sliceSetsMagic
+	sets, _ := t.trailers(frame)
 	for i := range t.RTR {
 		set := WholeFrame
-		if present {
-			set = SliceSet(u64(trailer[4+8*i:], t.Foreign))
+		if sets != nil {
+			set = SliceSet(u64(sets[8*i:], t.Foreign))
 		}
 		dst = append(dst, set)
 	}

@@ -106,6 +106,14 @@ var (
 		"1 for the factor that currently limits the congestion window.", "reason")
 	tokenFirst = gauge("totem_token_first",
 		"1 if the token is forwarded ahead of the messages, which is faster.")
+	shortcutsSupported = gauge("totem_shortcuts_supported",
+		"1 while all members support totem.token_shortcuts.")
+	sequencerNode = gauge("totem_sequencer_nodeid",
+		"The node that assigns sequence numbers, or 0 if senders wait for the token.")
+	successorNode = gauge("totem_successor_nodeid",
+		"The node to which this one passes the token.")
+	sequencedFrames = counter("totem_sequenced_frames_total",
+		"Frames sent without waiting for the token.")
 	missTime = gauge("late_turn_timestamp_seconds",
 		"Time of the daemon's last scheduling pause that lasted most of the token timeout."+
 			" Absent if there was none.")

@@ -66,6 +66,11 @@ var ringKeys = map[string]key{
 	"windows.visit":       {family: windowVisit},
 	"windows.token_first": {family: tokenFirst},
 
+	"shortcuts.supported": {family: shortcutsSupported},
+	"shortcuts.sequencer": {family: sequencerNode},
+	"shortcuts.successor": {family: successorNode},
+	"shortcuts.mcast_tx":  {family: sequencedFrames},
+
 	// The newest late turn. The others were the newest before.
 	"schedmiss.0.timestamp": {family: missTime, per: milli},
 	"schedmiss.0.delay":     {family: missDelay, per: milli},

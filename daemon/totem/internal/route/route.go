@@ -1,0 +1,100 @@
+package route
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// fewest is the size of the smallest ring whose order affects its length.
+const fewest = 4
+
+// Route is one node's part in ordering one ring. The zero value knows no member.
+type Route struct {
+	survey
+	off bool // the setting that this node has reported last
+}
+
+// New takes the members in ascending order. The first is the representative.
+func New(self totem.NodeID, members []totem.NodeID) Route {
+	return Route{survey: survey{members: slices.Clone(members), self: slices.Index(members, self), result: make([]time.Duration, len(members))}}
+}
+
+// Visit describes a visit of the token.
+type Visit struct {
+	Now clock.Instant
+	// Rotation is the time of one without load.
+	Rotation time.Duration
+	// Capable is set if all members will understand the token's trailer at their next visit.
+	Capable bool
+	// Off is set if this node wants the order of node IDs.
+	Off bool
+}
+
+// Visit updates the token's trailer. It returns the members to probe, valid until the next call, and in a routing rotation
+// this node's new successor.
+func (r *Route) Visit(v Visit, t *wire.Shortcuts) (probe []totem.NodeID, successor totem.NodeID) {
+	if r.self == 0 {
+		r.beginRotation(v.Capable, t)
+	}
+	if v.Capable {
+		finished := false
+		if !v.Off {
+			probe, finished = r.step(v.Now, v.Rotation)
+		}
+		if finished || v.Off != r.off {
+			t.Route, r.off = t.Route|wire.Outdated, v.Off
+		}
+	}
+	if v.Off {
+		t.Route |= wire.ByNodeID
+	} else if !r.complete || r.shortest != nil {
+		t.Route |= wire.Measuring
+	}
+	if t.Route&wire.Routing != 0 {
+		successor = r.choose(t)
+	}
+	return probe, successor
+}
+
+// beginRotation replaces the reports of the last rotation by the representative's decision.
+func (r *Route) beginRotation(capable bool, t *wire.Shortcuts) {
+	reports := t.Route
+	t.Route &= wire.Outdated
+	// The reports of a routing rotation include the ByNodeID with which it began.
+	if capable && len(r.members) >= fewest && reports&(wire.Outdated|wire.Routing) == wire.Outdated &&
+		reports&(wire.Measuring|wire.ByNodeID) != wire.Measuring {
+		t.Route = wire.Routing | reports&wire.ByNodeID
+		clear(t.Visited[:])
+	}
+}
+
+// choose returns an unvisited member, or the representative if none is left. The successors thus form one cycle, whatever
+// the measurements say.
+func (r *Route) choose(t *wire.Shortcuts) totem.NodeID {
+	t.Visited[r.self/8] |= 1 << (r.self % 8)
+	unvisited := func(i int) bool { return t.Visited[i/8]&(1<<(i%8)) == 0 }
+	near := time.Duration(math.MaxInt64)
+	for i, d := range r.result {
+		if unvisited(i) && t.Route&wire.ByNodeID == 0 {
+			near = min(near, d+d/2+noise)
+		}
+	}
+	for k := range r.members {
+		if i := (r.self + k) % len(r.members); unvisited(i) && r.result[i] <= near {
+			return r.members[i]
+		}
+	}
+	return r.members[0]
+}
+
+// Check calls assert for each invariant.
+func (r *Route) Check(members []totem.NodeID, assert func(ok bool, what string)) {
+	assert(slices.Equal(r.members, members), "the route is that of other members")
+	assert(r.probed <= samples*len(members), "a survey does not end")
+	assert(!r.complete || !slices.Contains(r.result, 0), "a complete survey lacks a member")
+}

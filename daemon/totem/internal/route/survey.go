@@ -1,0 +1,90 @@
+package route
+
+import (
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+const (
+	// A survey probes each member samples times, spread over at most spread visits, and so ends before an idle token is held.
+	samples, spread = 3, 16
+	// replyVisits is the wait for the last reply. A round trip takes no longer than a rotation.
+	replyVisits = 2
+	// pausePerMember separates two surveys, so that a node's rate of probes does not grow with the ring.
+	pausePerMember = 250 * time.Millisecond
+	// noise is the largest difference between two times that scheduling may explain.
+	noise = 500 * time.Microsecond
+)
+
+// survey measures the round trips from this node. Its lists have the order of the members, and 0 for an unknown time.
+type survey struct {
+	members []totem.NodeID
+	self    int
+
+	result   []time.Duration
+	complete bool          // each member has a result
+	rotation time.Duration // when the last survey began
+	at       clock.Instant // when it began or, once it is over, ended
+
+	shortest []time.Duration // of the running survey; nil if there is none
+	probed   int
+	waited   int
+	due      []totem.NodeID
+}
+
+// RoundTrip returns the shortest round trip to a member in the last survey to which it has replied.
+func (s *survey) RoundTrip(id totem.NodeID) (d time.Duration, known bool) {
+	i, member := slices.BinarySearch(s.members, id)
+	if !member {
+		return 0, false
+	}
+	return s.result[i], s.result[i] != 0
+}
+
+// Replied takes the reply to a probe.
+func (s *survey) Replied(now clock.Instant, from totem.NodeID, sent clock.Instant) {
+	i, member := slices.BinarySearch(s.members, from)
+	if !member || s.shortest == nil || sent < s.at || sent > now {
+		return
+	}
+	if d := max(now.Sub(sent), 1); s.shortest[i] == 0 || d < s.shortest[i] {
+		s.shortest[i] = d
+	}
+}
+
+func (s *survey) expired(now clock.Instant, rotation time.Duration) bool {
+	changed := max(rotation, s.rotation) > 2*min(rotation, s.rotation)+noise
+	return s.at == 0 || (changed || !s.complete) && now.Sub(s.at) >= time.Duration(len(s.members))*pausePerMember
+}
+
+// step runs at each token visit. It returns the members to probe, and whether there is a new result.
+func (s *survey) step(now clock.Instant, rotation time.Duration) (probe []totem.NodeID, finished bool) {
+	n := len(s.members)
+	if s.shortest == nil {
+		if !s.expired(now, rotation) {
+			return nil, false
+		}
+		s.shortest, s.probed, s.waited, s.at, s.rotation = make([]time.Duration, n), 0, 0, now, rotation
+		s.shortest[s.self] = 1
+	}
+	total := samples * (n - 1)
+	for s.due = s.due[:0]; s.probed < total && len(s.due)*spread < total; s.probed++ {
+		s.due = append(s.due, s.members[(s.self+1+s.probed%(n-1))%n])
+	}
+	if len(s.due) > 0 {
+		return s.due, false
+	}
+	if s.waited++; s.waited < replyVisits {
+		return nil, false
+	}
+	for i, d := range s.shortest {
+		if d != 0 {
+			s.result[i] = d
+		}
+	}
+	s.shortest, s.at, s.complete = nil, now, !slices.Contains(s.result, 0)
+	return nil, true
+}

@@ -1,0 +1,58 @@
+package srp
+
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// handOverNotice is how long one call of [Machine.PrepareHandOver] suspends the shortcuts.
+const handOverNotice = time.Second
+
+// capability is this node's promise to understand the token's trailer at its next visit. A release without the shortcuts
+// would use numbers that a sequencer has assigned, so a hand-over waits until no member can rely on that promise.
+type capability struct {
+	suspendedUntil clock.Instant
+	relied         bool
+	// draining is set until this node has delivered the messages up to last, which include all granted ones.
+	draining bool
+	last     seq.Num
+}
+
+// unanimous counts a visit of a node that agrees or not, and reports whether all members do. That takes two rotations,
+// because a change of the route can almost double the time between two visits of a node.
+func unanimous(count *uint32, agrees bool, members int) bool {
+	enough := 2 * uint32(members)
+	if *count = min(*count, enough-1) + 1; !agrees {
+		*count = 0
+	}
+	return *count == enough
+}
+
+func (c *capability) suspend(now clock.Instant) { c.suspendedUntil = now.Add(handOverNotice) }
+
+func (c *capability) promises(now clock.Instant) bool { return now >= c.suspendedUntil }
+
+func (c *capability) ringEnded() { c.relied, c.draining = false, false }
+
+// passed takes a token as it leaves.
+func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, delivered seq.Num) {
+	if c.relied {
+		c.draining, c.last = true, t.Seq
+	}
+	c.relied = s.Appointment.Node != 0 || s.Capable > uint32(members)
+	c.draining = c.draining && delivered.LT(c.last)
+}
+
+func (c *capability) released() bool { return !c.relied && !c.draining }
+
+// PrepareHandOver suspends the shortcuts for a moment, and reports whether [Machine.Hand] can save the state.
+func (m *Machine) PrepareHandOver(now clock.Instant) bool {
+	if m.capability.suspend(now); m.begin(now) && !m.capability.released() {
+		m.cancelHold()
+		m.end()
+	}
+	return m.capability.released()
+}

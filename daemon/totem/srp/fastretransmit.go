@@ -1,0 +1,67 @@
+package srp
+
+import (
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// These retransmissions follow the measured rotation time. A needless one costs only a datagram, because it does not make the
+// transport suspect its links. They are off beside a C node, which counts a duplicate token as an idle rotation.
+
+const (
+	// jitter is the delay that scheduling and reordering may add to a frame.
+	jitter = 2 * time.Millisecond
+	// defaultMissCount is upstream's miss_count_const.
+	defaultMissCount = 5
+)
+
+// fastInterval returns the wait for the next fast retransmission of the token, or 0 once the regular ones take over.
+func (f *flowState) fastInterval(first bool) time.Duration {
+	if f.fast *= 2; first {
+		rotation := f.pace.base() // the mean includes the time lost to retransmissions
+		if f.loaded {
+			rotation = max(rotation, f.pace.took)
+		}
+		f.fast = rotation + rotation/2 + jitter
+	}
+	if 2*f.fast > f.tokenOverdue(Operational) {
+		return 0
+	}
+	return f.fast
+}
+
+func (m *Machine) startFastRetransmit(first bool) {
+	m.timers.stop(timerFast)
+	// When a node first expects a hold, others may not yet. They would not cancel it if the token were lost now.
+	if !m.flow.tokenGoesFirst(m.members.state, m.members.memb) || m.order.seqUnchanged > m.cfg.SeqnoUnchangedConst {
+		return
+	}
+	if wait := m.flow.fastInterval(first); wait > 0 {
+		m.start(timerFast, wait)
+	}
+}
+
+func (m *Machine) fastRetransmit() {
+	m.resendToken()
+	if m.timers.running(timerCancel) && !m.members.isRep(m.id) {
+		c, from := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}, len(m.control)
+		m.control = c.Append(m.control)
+		m.stats.TokenHoldCancelTx++
+		m.emit(Output{Kind: Unicast, To: m.members.ring.Rep, Frame: m.control.since(from)})
+	}
+	m.startFastRetransmit(false)
+}
+
+// missVisits is the number of visits at which a message must be missing before it is requested, since the token may have
+// overtaken it.
+func (f *flowState) missVisits(c *Config, tokenFirst bool) uint32 {
+	visits, rotation := uint32(c.MissCountConst), f.pace.base()
+	switch {
+	case !tokenFirst:
+		return visits
+	case visits == defaultMissCount && !f.loaded && rotation > 0:
+		return min(visits, 2+uint32(jitter/rotation))
+	}
+	return max(visits, missing)
+}

@@ -1,0 +1,155 @@
+package srp
+
+import (
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/internal/sequencer"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// This file sends messages between the visits of the token, with numbers from the sequencer.
+
+// maxGrant is the largest burst: that of a visit before the windows have grown.
+const maxGrant = startVisit
+
+// Sequenced reports whether the ring has a sequencer. [Machine.Wake] is then due for each new message.
+func (m *Machine) Sequenced() bool { return m.short != nil && m.short.right.Sequencer() != 0 }
+
+// AwaitingSafe notes that a client waits for [Machine.Safe]. It has no outputs, so it may be called at any time.
+func (m *Machine) AwaitingSafe() {
+	if m.short != nil {
+		m.short.traffic.Confirm()
+	}
+}
+
+func (m *Machine) lacks(s seq.Num) bool { return m.order.lacks(Operational, s) }
+
+// betweenVisits limits the frames from one visit to the next, so that one is left for a retransmission.
+func (c *Config) betweenVisits() uint32 { return uint32(c.MaxMessages) - 1 }
+
+// numbersWanted is how many frames this node has and may send before the next visit.
+func (m *Machine) numbersWanted() uint32 {
+	frames, bytes := m.short.sender.Used()
+	most, mostBytes := uint32(maxGrant), sequencer.HeavyBytes
+	if m.cfg.congestion().Paced() {
+		most, mostBytes = 1, burst
+	}
+	if m.waitingTransAck || !m.hasMessages() || frames >= m.cfg.betweenVisits() || bytes >= mostBytes {
+		return 0
+	}
+	if m.backlog() > 0 { // a single frame stays open for the messages that come before its grant
+		m.src.Flush()
+	}
+	return min(max(m.backlog(), 1), most, m.cfg.betweenVisits()-frames)
+}
+
+// sendPending sends the queued messages if this node is the sequencer, and otherwise requests numbers for them. Only with
+// again does it repeat a request.
+func (m *Machine) sendPending(again bool) {
+	if !m.Sequenced() {
+		return
+	}
+	right, sender := &m.short.right, &m.short.sender
+	if right.Sequencer() != m.id && sender.Waiting() && !again {
+		return
+	}
+	request := wire.Grant{Node: m.id, First: sender.Lowest(), Count: m.numbersWanted()}
+	switch {
+	case request.Count == 0:
+		sender.Withdraw()
+		return
+	case right.Sequencer() == m.id:
+		right.Close(m.lacks)
+		g, _ := right.Grant(m.now, request)
+		m.useGrant(g, m.cfg.betweenVisits())
+	default:
+		m.sendSequencing(right.Sequencer(), true, request)
+		roundTrip, known := m.short.route.RoundTrip(right.Sequencer())
+		if wait := sender.Requested(roundTrip); wait > 0 && known {
+			m.start(timerRequest, wait)
+		}
+	}
+	m.resumeRotation()
+}
+
+// resumeRotation ends a token hold, because only the token reveals the loss of the last message.
+func (m *Machine) resumeRotation() {
+	if m.order.seqUnchanged < m.cfg.SeqnoUnchangedConst { // another node has asked for that
+		m.order.endHold()
+	}
+	m.cancelHold()
+}
+
+// useGrant sends a message for each unused number of a grant, until this node has sent limit frames since the last visit.
+func (m *Machine) useGrant(g wire.Grant, limit uint32) (used bool) {
+	for i := range min(g.Count, maxGrant) {
+		s := g.First.Add(i)
+		if frames, _ := m.short.sender.Used(); frames >= limit || !m.lacks(s) {
+			continue
+		}
+		var frame []byte
+		var guarantee totem.Guarantee
+		if m.short.sender.Lowest().LTE(s) {
+			m.src.Flush()
+			frame, guarantee = m.pool.nextFrame(m.src, m.cfg.NetMTU, m.waitingTransAck)
+		}
+		if frame == nil {
+			frame = m.pool.get(wire.McastHeaderLen) // delivery would wait for this number forever
+		}
+		m.order.originateAt(Operational, m.members.ring, s, m.id, frame, guarantee)
+		m.order.received(Operational, s)
+		m.multicastNew(s, frame, guarantee)
+		m.timers.stop(timerRequest)
+		m.stats.Shortcuts.Sent++
+		used = true
+	}
+	return used
+}
+
+// sendSequencing sends a request or a grant, with the latest appointment. If to is 0, all members get it.
+func (m *Machine) sendSequencing(to totem.NodeID, request bool, g wire.Grant) {
+	s := wire.Sequencing{Ring: m.members.ring, Request: request, Appointment: m.short.right.Appointment(), Grant: g}
+	from, kind := m.control.beginExtension(m.id), Unicast
+	if m.control = s.Append(m.control); to == 0 {
+		kind = Multicast
+	}
+	m.emit(Output{Kind: kind, To: to, Frame: m.control.since(from)})
+}
+
+// receiveSequencing reports whether a trailer is a request or a grant.
+func (m *Machine) receiveSequencing(from totem.NodeID, trailer []byte, foreign bool) bool {
+	var in wire.Sequencing
+	if !m.cfg.Shortcuts || !in.Parse(trailer, foreign) {
+		return false
+	}
+	if m.short == nil || in.Ring != m.members.ring || !m.members.isFellow(m.id, from) {
+		return true
+	}
+	if in.Grant.Count > maxGrant || !m.plausible(in.Appointment) {
+		m.dropped()
+		return true
+	}
+	m.short.right.Learn(in.Appointment)
+	switch g := in.Grant; {
+	case in.Request && g.Count > 0 && m.members.isFellow(m.id, g.Node):
+		m.serveRequest(&in)
+	case !in.Request && g.Node == m.id && m.useGrant(g, m.cfg.betweenVisits()):
+		m.resumeRotation()
+	}
+	m.sendPending(false)
+	m.deliver()
+	return true
+}
+
+func (m *Machine) serveRequest(in *wire.Sequencing) {
+	right := &m.short.right
+	right.Close(m.lacks)
+	switch g, moved := right.Grant(m.now, in.Grant); {
+	case moved:
+		m.sendSequencing(0, false, g)
+	case g.Count > 0:
+		m.sendSequencing(g.Node, false, g)
+	case m.members.isFellow(m.id, right.Sequencer()) && right.Appointment().After(in.Appointment):
+		m.sendSequencing(right.Sequencer(), true, in.Grant)
+	}
+}

@@ -1,0 +1,172 @@
+package srp
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/internal/route"
+	"github.com/corosync-go/corosync/daemon/totem/internal/sequencer"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// This file has what the sequencer and the route add to a token visit; see docs/token-shortcuts.md.
+
+// shortcuts exists from this process's first token visit on an installed ring until that ring ends.
+type shortcuts struct {
+	right   sequencer.Right
+	sender  sequencer.Sender
+	traffic sequencer.Traffic
+	route   route.Route
+	capable bool // all members are
+}
+
+// parseToken decodes a token and its trailer into m.in.
+func (m *Machine) parseToken(frame []byte) error {
+	if err := m.in.token.Parse(frame); err != nil || !m.cfg.Shortcuts {
+		return err
+	}
+	return m.in.shortcuts.Parse(&m.in.token, frame)
+}
+
+// plausible is false for an appointment that this protocol cannot have made.
+func (m *Machine) plausible(a wire.Appointment) bool {
+	return a.Node == 0 || m.members.membersOnRing().has(a.Node) && int32(a.Seq.Sub(m.order.aru)) < queueSize
+}
+
+// routing reports whether the parsed token may have skipped members since its last visit.
+func (m *Machine) routing() bool { return m.in.shortcuts.Route&wire.Routing != 0 }
+
+// beginShortcuts begins a visit. It reports whether this node may assign numbers, and the frames that it has sent since
+// the last visit.
+func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
+	s := &m.in.shortcuts
+	if m.short == nil {
+		if !m.cfg.Shortcuts || m.members.state != Operational || len(m.members.memb) < 2 {
+			return true, 0
+		}
+		m.short = &shortcuts{right: sequencer.NewRight(m.id, s), sender: sequencer.NewSender(t.Seq), route: route.New(m.id, m.members.memb)}
+	}
+	if m.routing() {
+		m.order.forgetRotation()
+		m.flow.forgetRotation()
+	}
+	s.Grants = slices.DeleteFunc(s.Grants, func(g wire.Grant) bool {
+		if g.Node == m.id {
+			m.useGrant(g, uint32(m.cfg.MaxMessages))
+		}
+		return !m.members.isFellow(m.id, g.Node)
+	})
+	if mayAssign = m.short.right.Arrive(t, s); mayAssign {
+		m.short.sender.Withdraw()
+	}
+	sent, _ = m.short.sender.Used()
+	return mayAssign, sent
+}
+
+// endShortcuts fills in the trailer of a token that is about to leave. The caller then sends the probes, and announces a
+// right that this node has taken.
+func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (probe []totem.NodeID, taken bool) {
+	if m.short == nil {
+		return nil, false
+	}
+	short, s, members, rotation := m.short, &m.in.shortcuts, len(m.members.memb), m.flow.unloadedRotation()
+	promises := !m.waitingTransAck && m.capability.promises(m.now)
+	short.capable = unanimous(&s.Capable, promises, members)
+
+	probe, successor := short.route.Visit(route.Visit{Now: m.now, Rotation: rotation, Capable: short.capable, Off: m.cfg.ShortcutsOff}, s)
+	if successor != 0 {
+		m.members.reroute(successor)
+	}
+
+	if m.waitingTransAck || m.order.seqUnchanged > m.cfg.SeqnoUnchangedConst+1 {
+		short.traffic.Forget()
+	}
+	favourable := short.traffic.Favourable(rotation, &short.route) != m.cfg.buggify("sequencer misjudged")
+	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0
+	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer()
+	terms := m.sequencerTerms(t)
+	terms.Wanted = unanimous(&s.Light, light, members) && short.capable && favourable
+	short.right.Close(m.lacks)
+	taken = short.right.Depart(t, s, terms, sent > 0)
+	m.capability.passed(t, s, members, m.order.delivered)
+	return probe, taken
+}
+
+// allowsSequencer is false with limits that only the token can enforce.
+func (c *Config) allowsSequencer() bool {
+	return !c.ShortcutsOff && c.WindowSize >= MaxWindow && c.MaxMessages > 1
+}
+
+func (m *Machine) sequencerTerms(t *wire.Token) sequencer.Terms {
+	overdue := m.flow.tokenOverdue(m.members.state)
+	terms := sequencer.Terms{Last: t.Seq, Until: m.now.Add(overdue), Overdue: overdue}
+	if m.order.tokenHeld {
+		terms.Until = terms.Until.Add(m.cfg.Hold)
+	}
+	const numbers = 2 * MaxVisit // all that a client and its server may send
+	if !m.order.windowFull(t, numbers, MaxWindow) {
+		terms.Last = t.Seq.Add(numbers)
+	}
+	return terms
+}
+
+// followToken sends the frames that need not delay the token.
+func (m *Machine) followToken(probe []totem.NodeID, taken bool) {
+	if taken {
+		m.sendSequencing(0, false, wire.Grant{})
+	}
+	for _, id := range probe {
+		m.sendRoundTrip(id, wire.RoundTrip{Sent: uint64(m.now)})
+	}
+	if m.Sequenced() && m.short.right.Sequencer() != m.id {
+		m.sendPending(m.short.sender.Late())
+	}
+}
+
+func (m *Machine) sendRoundTrip(to totem.NodeID, r wire.RoundTrip) {
+	from := m.control.beginExtension(m.id)
+	m.control = r.Append(m.control)
+	m.emit(Output{Kind: Unicast, To: to, Frame: m.control.since(from)})
+}
+
+// receiveRoundTrip reports whether a trailer is a probe of the route, or its reply.
+func (m *Machine) receiveRoundTrip(from totem.NodeID, trailer []byte, foreign bool) bool {
+	var r wire.RoundTrip
+	switch {
+	case !m.cfg.Shortcuts || !r.Parse(trailer, foreign):
+		return false
+	case m.short == nil || !m.members.isFellow(m.id, from):
+	case r.Reply:
+		m.short.route.Replied(m.now, from, clock.Instant(r.Sent))
+	default:
+		m.sendRoundTrip(from, wire.RoundTrip{Reply: true, Sent: r.Sent})
+	}
+	return true
+}
+
+// ShortcutStats is the state of the token shortcuts, for monitoring.
+type ShortcutStats struct {
+	// Supported is set while all members have the shortcuts, and none is synchronizing or being upgraded.
+	Supported bool
+	// Sequencer assigns the sequence numbers; 0 stands for whoever has the token. Successor gets the token from this node.
+	Sequencer, Successor totem.NodeID
+	// Sent counts the frames that this node has sent without waiting for the token.
+	Sent uint64
+}
+
+func (m *Machine) shortcutStats() ShortcutStats {
+	s := m.stats.Shortcuts
+	if s.Successor = m.members.target; m.short != nil {
+		s.Supported, s.Sequencer = m.short.capable, m.short.right.Sequencer()
+	}
+	return s
+}
+
+func (m *Machine) checkShortcuts(assert assertion) {
+	if m.short != nil {
+		assert(m.members.state == Operational, "the shortcuts have outlasted their ring")
+		m.short.right.Check(m.members.memb, assert)
+		m.short.route.Check(m.members.memb, assert)
+	}
+}
