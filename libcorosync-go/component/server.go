@@ -242,8 +242,12 @@ func (s *Server) run(ctx context.Context) error {
 func (s *Server) connect(ctx context.Context) (group *cpg.Client, votes *quorum.Client, err error) {
 	ctx, cancel := context.WithTimeout(ctx, startPatience)
 	defer cancel()
+	flags := uint32(cpg.DeliverInitialTotemConf)
+	if s.durable { // the disk works while the token confirms the change
+		flags |= cpg.DeliverEarly
+	}
 	err = call.WhileStarting(ctx, func() error {
-		group, err = cpg.Dial(ctx, cpg.Options{PID: s.process, Flags: cpg.DeliverInitialTotemConf, Callbacks: cpg.Callbacks{
+		group, err = cpg.Dial(ctx, cpg.Options{PID: s.process, Flags: flags, Callbacks: cpg.Callbacks{
 			Deliver: func(_ []byte, node, pid uint32, msg []byte) { s.deliver(group.Place(), node, pid, msg) },
 			Safe:    s.safe, Confchg: s.membership, TotemConfchg: s.formed,
 		}})

@@ -51,6 +51,10 @@ const (
 // DeliverInitialTotemConf in [Options] asks for one TotemConfchg after the join.
 const DeliverInitialTotemConf = 1
 
+// DeliverEarly in [Options] is for a client with Callbacks.Safe that has work to do before a message is safe. Without it, the
+// daemon saves a wake-up, and Deliver may be called only just before Safe.
+const DeliverEarly = ipcmsg.CPGFlagDeliverEarly
+
 // Address is a member: a process on a node. Reason says why it joined or left.
 // Its fields are NodeID, PID and Reason, such as [ReasonJoin].
 type Address = ipcmsg.CPGAddress
@@ -80,7 +84,7 @@ type Callbacks struct {
 // Options of Dial. The zero value is good for a client that only asks.
 type Options struct {
 	Callbacks Callbacks
-	Flags     uint32 // DeliverInitialTotemConf or 0
+	Flags     uint32 // DeliverInitialTotemConf, DeliverEarly
 	// PID names this member among those of its node; 0 is the id of the process.
 	// Two members in one process need one each.
 	PID  uint32
@@ -127,7 +131,7 @@ var reasons = call.Reasons{
 // Dial connects to the daemon of this node. [ErrNotRunning]: there is none;
 // [cserr.TryAgain]: it is starting; [cserr.Access]: it does not serve this user.
 func Dial(ctx context.Context, o Options) (*Client, error) {
-	if o.Flags&^DeliverInitialTotemConf != 0 {
+	if o.Flags&^(DeliverInitialTotemConf|DeliverEarly) != 0 {
 		return nil, call.Failed(cserr.InvalidParam, call.Reasons{cserr.InvalidParam: "unknown flag"}, "cpg: connect")
 	}
 	c, err := call.Dial(ctx, ipcmsg.IPCNameCpg, o.Conn, nil)

@@ -126,6 +126,9 @@ const CPGFlagDeliverInitialTotemConf = 1
 // have more of the messages. A C daemon does not know it, and sends none.
 const CPGFlagTellSafe = 1 << 31
 
+// CPGFlagDeliverEarly, with CPGFlagTellSafe, wakes the client for each message instead of at the next CPGSafeEvent.
+const CPGFlagDeliverEarly = 1 << 29
+
 // CPGModelV1 is the only model of the client API.
 const CPGModelV1 = 1
 

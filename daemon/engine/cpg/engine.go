@@ -34,7 +34,7 @@ type Engine struct {
 	leaves    []leave       `handover:"leaves"` // to be multicast: what could not be sent when the client went
 	sending   bool          `handover:"-"`      // leaves are being sent at each token
 	stopping  bool          `handover:"stopping"`
-	awaiting  bool          `handover:"-"` // for clients that are told what is safe
+	awaiting  safeRequests  `handover:"-"` // for clients that are told what is safe
 	// CRules makes the engine follow 3.1, for tests of rings of both:
 	//
 	//   - A ring that cuts a synchronisation short makes it forget who had left.
@@ -164,6 +164,8 @@ type client struct {
 	sent  uint64 `handover:"sent"`
 	asked uint64 `handover:"asked"`
 	told  uint64 `handover:"told"`
+	// marks has the requests that are outstanding. A new process makes its own.
+	marks []safeMark `handover:"-"`
 
 	iterations  map[uint64]*iteration `handover:"-"`
 	iterEntries int                   `handover:"iterEntries"`

@@ -195,7 +195,11 @@ func (e *Engine) deliver(g *group, payload []byte) {
 				cl.conn.Event(e.parts[:]...)
 				continue
 			}
-			service.EventLater(cl.conn, e.parts[:]...)
+			if cl.flags&ipcmsg.CPGFlagDeliverEarly != 0 {
+				cl.conn.Event(e.parts[:]...)
+			} else {
+				service.EventLater(cl.conn, e.parts[:]...)
+			}
 			cl.sent++
 			safe = true
 		}

@@ -90,7 +90,7 @@ func (e *Engine) join(cl *client, r ipcmsg.CPGJoinRequest) cserr.Error {
 	cl.state = joinStarted
 	cl.group = e.get(name)
 	cl.group.enter(cl)
-	if cl.sent, cl.asked, cl.told = 0, 0, 0; cl.tellSafe() {
+	if cl.sent, cl.asked, cl.told, cl.marks = 0, 0, 0, nil; cl.tellSafe() {
 		e.sendSafe(cl)
 	}
 	return cserr.OK

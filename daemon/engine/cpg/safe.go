@@ -3,6 +3,7 @@ package cpg
 import (
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
@@ -17,6 +18,7 @@ func (e *Engine) guarantee(requested uint32) totem.Guarantee {
 
 // Confchg reports a transitional configuration to the members that asked for it.
 func (e *Engine) Confchg(c *totem.Configuration) {
+	e.dropSafeRequests()
 	if c.Type != totem.TransitionalConfiguration {
 		return
 	}
@@ -37,31 +39,63 @@ func (e *Engine) Confchg(c *totem.Configuration) {
 
 func (cl *client) tellSafe() bool { return cl.flags&ipcmsg.CPGFlagTellSafe != 0 }
 
-// awaitSafe asks once for all that clients have been sent.
+// safeRequests numbers the calls of AwaitSafe, which complete in order.
+type safeRequests struct {
+	made, completed uint64
+	next            service.Timer // makes one when the token leaves
+}
+
+// safeMark is the number of a client's messages that a request covers.
+type safeMark struct{ request, messages uint64 }
+
+// awaitSafe asks for all that clients have been sent. A token confirms what preceded its last visit, so one further request
+// per visit reports each message as early as possible.
 func (e *Engine) awaitSafe() {
-	if e.awaiting {
-		return
-	}
-	for _, cl := range e.clients {
-		if cl.asked = cl.sent; cl.asked != cl.told {
-			e.awaiting = true
-		}
-	}
-	if e.awaiting {
-		e.api.AwaitSafe(e.safe)
+	switch r := &e.awaiting; {
+	case r.made == r.completed:
+		e.requestSafe()
+	case r.next == nil:
+		r.next = e.api.OnTokenSent(func() bool {
+			r.next = nil
+			e.requestSafe()
+			return true
+		})
 	}
 }
 
-// safe is called when all nodes have what was asked for.
-func (e *Engine) safe() {
-	e.awaiting = false
+func (e *Engine) requestSafe() {
+	request := e.awaiting.made + 1
 	for _, cl := range e.clients {
-		if cl.told != cl.asked {
-			cl.told = cl.asked
+		if cl.sent != cl.told && (len(cl.marks) == 0 || cl.sent != cl.asked) {
+			cl.asked, cl.marks, e.awaiting.made = cl.sent, append(cl.marks, safeMark{request, cl.sent}), request
+		}
+	}
+	if e.awaiting.made == request {
+		e.api.AwaitSafe(func() { e.safe(request) })
+	}
+}
+
+// safe is called when all nodes have what a request covers.
+func (e *Engine) safe(request uint64) {
+	e.awaiting.completed = request
+	for _, cl := range e.clients {
+		if len(cl.marks) > 0 && cl.marks[0].request == request {
+			cl.told = cl.marks[0].messages
+			cl.marks = slices.Delete(cl.marks, 0, 1)
 			e.sendSafe(cl)
 		}
 	}
-	e.awaitSafe()
+}
+
+// dropSafeRequests forgets those of a ring that has ended. The next ring must not confirm a message before clients know of it.
+func (e *Engine) dropSafeRequests() {
+	if e.awaiting.next != nil {
+		e.awaiting.next.Stop()
+	}
+	e.awaiting = safeRequests{}
+	for _, cl := range e.clients {
+		cl.marks = nil
+	}
 }
 
 func (e *Engine) sendSafe(cl *client) {

@@ -45,7 +45,6 @@ func (s *syncState) departed(m member, group []byte) {
 func (e *Engine) SyncInit(transitional, members []totem.NodeID, ring totem.RingID) {
 	s := &e.sync
 	s.running = true
-	e.awaiting = false // for what the last ring had
 	s.ring = ring
 	s.members = append(s.members[:0], members...)
 	s.downlistSent, s.joinlistSent = false, false
