@@ -203,7 +203,8 @@ var Schema = []Key{
 	{Name: "totem.miss_count_const", Type: u32, Default: "5", Runtime: true, Help: `
 		Number of token visits for which a message must be missing before the node requests its retransmission. A lower
 		value repairs loss sooner. Raise it if the network delivers messages later than the token, as some switches do
-		with multicast, and the log shows "Retransmit List" without real loss.`},
+		with multicast, and the log shows "Retransmit List" without real loss. With the default, a lightly loaded ring
+		without upstream daemons waits only for two visits and 2 ms, if that is sooner.`},
 	{Name: "totem.netmtu", Type: u32, Default: "1500; with knet: 65536", Unit: "bytes", Reload: Fixed, Help: `
 		Size limit of a Totem frame; larger messages are fragmented. With udp and udpu, lower it for a tunnel, or raise
 		it for jumbo frames if every node and switch supports them; frames that exceed the path MTU can stall the ring.

@@ -107,11 +107,11 @@ func (n *Node) attach(history *incident.Loaded, mutes []byte) {
 	}
 	n.diagnosis.recorder = incident.New(incident.Env{
 		Self: n.config.NodeID, Turns: n.env.Turns, Wall: wall, Log: n.log, Offload: n.env.Offload,
-		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount, totem.Agreed),
+		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount),
 		Laggard: n.driver.Laggard, Detection: n.driver.Detection, Synchronizing: n.synchronizing,
 	}, history)
 	n.diagnosis.mutes = mute.New(mute.Env{
-		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes, totem.Agreed),
+		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes),
 	}, n.config.System.StateDir, mutes)
 	n.driver.OnDeparture(n.diagnosis.recorder.Announced)
 	n.router.WatchQuorum(func(q service.QuorumState) {
@@ -164,10 +164,10 @@ func (n *Node) inspect() {
 	}
 }
 
-func (n *Node) multicaster(function uint16, g totem.Guarantee) func([]byte) bool {
+func (n *Node) multicaster(function uint16) func([]byte) bool {
 	return func(body []byte) bool {
 		header := serviceHeader(serviceDiagnosis<<16|uint32(function), body)
-		return n.driver.Multicast(service.GroupExec, g, [][]byte{header, body}) == nil
+		return n.driver.Multicast(service.GroupExec, totem.Agreed, [][]byte{header, body}) == nil
 	}
 }
 

@@ -47,7 +47,7 @@ func (n *Node) Hand(s *handover.State) {
 		s.Later("the blackbox is being written")
 		return
 	}
-	if s.Saving() && !n.driver.PrepareHandOver() {
+	if s.Saving() && !n.driver.SuspendShortcuts() {
 		s.Later("the ring has not yet suspended its token shortcuts")
 		return
 	}

@@ -167,9 +167,9 @@ func (r *reloader) Name(id totem.NodeID) (name string, listed bool) {
 	return cmp.Or(name, fmt.Sprintf("node %d", id)), listed
 }
 
-// Multicast implements rekey.Host. A sequencer would deliver an agreed barrier before any other member has it.
+// Multicast implements rekey.Host. Barriers count token visits, so they must not be sent through a sequencer.
 func (r *reloader) Multicast(body []byte) bool {
-	return !r.n.router.Syncing() && r.n.multicaster(execRekey, totem.Safe)(body)
+	return !r.n.router.Syncing() && r.n.driver.SuspendShortcuts() && r.n.multicaster(execRekey)(body)
 }
 
 // Switch implements rekey.Host.

@@ -33,7 +33,7 @@ func (n *Node) VerifyStartWith(verify func(*config.Config, *icmap.Map) error) {
 
 // CheckFiles asks all members to publish what a restart or a reload would make of their files. It returns false if
 // the send queue is full.
-func (n *Node) CheckFiles() bool { return n.multicaster(execCheckFiles, totem.Agreed)([]byte("{}")) }
+func (n *Node) CheckFiles() bool { return n.multicaster(execCheckFiles)([]byte("{}")) }
 
 func (n *Node) serveFileChecks() {
 	checks := &n.checks

@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/vishvananda/netlink"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 )
 
 // timeouts returns the token and consensus timeouts that the protocol reports when it starts a membership change.
@@ -390,4 +392,15 @@ func (l *confLab) durable() string {
 		return nil
 	})
 	return confChoose(exists(filepath.Join(l.node.Dir(), "lib/services/openais_ckpt.1/state-a.db")), "yes", "no")
+}
+
+// usesSequencer adds enough delay for a sequencer, and enough time for the estimate of a rotation to follow.
+func (l *confLab) usesSequencer() string {
+	l.Shape(1, fault.Fault{Kind: fault.Delay, Delay: 3 * time.Millisecond})
+	sender := l.node.Record(Load{Rate: 50})
+	defer sender.Crash()
+	sender.WaitDelivered(100, patience)
+	before := l.get("stats.shortcuts.mcast_tx")
+	sender.WaitDelivered(50, patience)
+	return confChoose(l.get("stats.shortcuts.mcast_tx") != before, "on", "off")
 }

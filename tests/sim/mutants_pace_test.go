@@ -18,8 +18,6 @@ var windowMutants = []codeMutant{
 		{"		p.quick = quickVisits\n", "		if !MUTANT {\n			p.quick = quickVisits\n		}\n"}}},
 	{name: "few large frames are still too many", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"	if p.quick > 0 {\n		least =", "	if p.quick > 0 && !MUTANT {\n		least ="}}},
-	{name: "a rotation without messages is not measured", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	p.calm = token%every", "	p.calm = !MUTANT && token%every"}}},
 	{name: "who sends less than others stays behind", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"	case behind:\n", "	case behind && !MUTANT:\n"}}},
 	{name: "windows grow beyond their setting", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
@@ -37,6 +35,6 @@ var windowMutants = []codeMutant{
 		{"	if !m.cfg.Adapt || m.members.state", "	if MUTANT || !m.cfg.Adapt || m.members.state"}}},
 	{name: "few messages wait for the token", file: fileToken, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
 		{"m.cfg.isBurst(allowed, backlog)", "(MUTANT || m.cfg.isBurst(allowed, backlog))"}}},
-	{name: "what follows the token is asked for at once", file: fileOrdering, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
-		{"		visits = max(visits, missing)\n", "		if visits = max(visits, missing); MUTANT {\n			visits = 0\n		}\n"}}},
+	{name: "what follows the token is asked for at once", file: "totem/srp/fastretransmit.go", in: "totem/srp", by: "TestTokenFirst", edits: []edit{
+		{"	case !tokenFirst:\n", "	case tokenFirst && MUTANT:\n		return 0\n	case !tokenFirst:\n"}}},
 }

@@ -77,6 +77,7 @@ var plans = map[string]func(*Plan){
 	"gaps": gaps, "cuts": cuts, "wide": wideWindow, "safe": safeUnderLoss,
 	"leases": servicePlans(withLeases), "fenced": servicePlans(fencedPair), "durable": servicePlans(durable), "diverging": servicePlans(diverging), "forgotten": servicePlans(forgottenOption),
 	"distant":      servicePlans(distant),
+	"sites":        func(p *Plan) { *p = NewSitesPlan(p.Seed) },
 	"races":        func(p *Plan) { *p = NewRacePlan(p.Seed) },
 	"administered": func(p *Plan) { *p = NewAdministeredPlan(p.Seed) },
 	"replaced":     func(p *Plan) { p.ReplaceEvery = 40 * time.Millisecond },

@@ -308,5 +308,5 @@ func TestCodeMutants(t *testing.T) {
 }
 
 func codeMutants() []codeMutant {
-	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants, safeMutants, replicationMutants)
+	return slices.Concat(srpMutants, serviceMutants, guaranteeMutants, failureMutants, windowMutants, replaceMutants, safeMutants, replicationMutants, shortcutMutants)
 }

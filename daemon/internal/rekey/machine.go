@@ -17,7 +17,7 @@ const (
 	roundTime = 2 * time.Second
 	// retryInterval applies while the send queue is full.
 	retryInterval = 10 * time.Millisecond
-	// barriers is the number of safe messages after the switch for which the old key stays valid.
+	// barriers is the number of token visits after the switch for which the old key stays valid.
 	barriers = 2
 )
 
@@ -26,7 +26,7 @@ type Host interface {
 	State() State
 	// Name returns the name of a node, and whether it is in the nodelist.
 	Name(id totem.NodeID) (name string, listed bool)
-	// Multicast sends a safe message, unless the queue is full.
+	// Multicast sends an ordered message, unless the queue is full.
 	Multicast(body []byte) bool
 	// Switch starts to send with the prepared key.
 	Switch()

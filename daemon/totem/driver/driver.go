@@ -66,7 +66,7 @@ type protocol interface {
 	DeliverSafe(now clock.Instant)
 	Sequenced() bool
 	AwaitingSafe()
-	PrepareHandOver(now clock.Instant) bool
+	SuspendShortcuts(now clock.Instant) bool
 }
 
 // Driver is one node's membership in the ring. It implements service.Ring.

@@ -61,23 +61,20 @@ func (s *script) Leave(clock.Instant) {
 	s.in("leave")
 	s.outputs = append(s.outputs, srp.Output{Kind: srp.Multicast, Frame: []byte("bye")})
 }
-func (s *script) Reconfigure(srp.Config)             { s.in("reconfigure") }
-func (s *script) Worthwhile() int                    { return 17 }
-func (s *script) Outputs() []srp.Output              { return s.outputs }
-func (s *script) ClearOutputs()                      { s.outputs = s.outputs[:0] }
-func (s *script) State() srp.State                   { return s.state }
-func (s *script) Ring() totem.RingID                 { return s.ring }
-func (s *script) Members() []totem.NodeID            { return []totem.NodeID{1} }
-func (s *script) TokenHeld() bool                    { return s.held }
-func (s *script) WaitingTransAck() bool              { return false }
-func (s *script) Safe() seq.Num                      { return s.safe }
-func (s *script) Delivered() seq.Num                 { return s.delivered }
-func (s *script) Sequenced() bool                    { return false }
-func (s *script) AwaitingSafe()                      {}
-func (s *script) PrepareHandOver(clock.Instant) bool { return true }
-func (s *script) Withholding() bool                  { return false }
-func (s *script) DeliverSafe(clock.Instant)          {}
-func (s *script) Glance([]byte)                      { s.onGlance() }
+func (s *script) Reconfigure(srp.Config)    { s.in("reconfigure") }
+func (s *script) Worthwhile() int           { return 17 }
+func (s *script) Outputs() []srp.Output     { return s.outputs }
+func (s *script) ClearOutputs()             { s.outputs = s.outputs[:0] }
+func (s *script) State() srp.State          { return s.state }
+func (s *script) Ring() totem.RingID        { return s.ring }
+func (s *script) Members() []totem.NodeID   { return []totem.NodeID{1} }
+func (s *script) TokenHeld() bool           { return s.held }
+func (s *script) WaitingTransAck() bool     { return false }
+func (s *script) Safe() seq.Num             { return s.safe }
+func (s *script) Delivered() seq.Num        { return s.delivered }
+func (s *script) Withholding() bool         { return false }
+func (s *script) DeliverSafe(clock.Instant) {}
+func (s *script) Glance([]byte)             { s.onGlance() }
 func (s *script) Stats(clock.Instant) srp.Stats {
 	return srp.Stats{}
 }

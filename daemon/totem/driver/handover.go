@@ -13,9 +13,9 @@ import (
 // ErrHandover says that a part of totem cannot be handed over.
 var ErrHandover = errors.New("this transport does not support live upgrade")
 
-// PrepareHandOver is repeated before Hand saves the node, until it returns true; see [srp.Machine.PrepareHandOver].
-func (d *Driver) PrepareHandOver() (ready bool) {
-	d.input(func() { ready = d.machine.PrepareHandOver(d.now()) })
+// SuspendShortcuts must return true before Hand saves the node; see [srp.Machine.SuspendShortcuts].
+func (d *Driver) SuspendShortcuts() (ready bool) {
+	d.input(func() { ready = d.machine.SuspendShortcuts(d.now()) })
 	return ready
 }
 

@@ -69,7 +69,7 @@ type Config struct {
 	// Echo is set if the caller executes [Echo]. Start.
 	Echo bool
 	// Shortcuts enables the sequencer and the route. It needs Adapt, and a caller that heeds [Machine.Sequenced] and uses
-	// [Machine.PrepareHandOver]. Start. ShortcutsOff makes the ring do without them [token_shortcuts].
+	// [Machine.SuspendShortcuts]. Start. ShortcutsOff makes the ring do without them [token_shortcuts].
 	Shortcuts, ShortcutsOff bool
 
 	// StartSeq is the number before the first message and the first token of each ring. All nodes must agree; it is 0

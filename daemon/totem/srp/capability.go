@@ -8,8 +8,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// handOverNotice is how long one call of [Machine.PrepareHandOver] suspends the shortcuts.
-const handOverNotice = time.Second
+// suspension is how long one call of [Machine.SuspendShortcuts] lasts.
+const suspension = time.Second
 
 // capability is this node's promise to understand the token's trailer at its next visit. A release without the shortcuts
 // would use numbers that a sequencer has assigned, so a hand-over waits until no member can rely on that promise.
@@ -31,7 +31,7 @@ func unanimous(count *uint32, agrees bool, members int) bool {
 	return *count == enough
 }
 
-func (c *capability) suspend(now clock.Instant) { c.suspendedUntil = now.Add(handOverNotice) }
+func (c *capability) suspend(now clock.Instant) { c.suspendedUntil = now.Add(suspension) }
 
 func (c *capability) promises(now clock.Instant) bool { return now >= c.suspendedUntil }
 
@@ -48,8 +48,9 @@ func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, deliv
 
 func (c *capability) released() bool { return !c.relied && !c.draining }
 
-// PrepareHandOver suspends the shortcuts for a moment, and reports whether [Machine.Hand] can save the state.
-func (m *Machine) PrepareHandOver(now clock.Instant) bool {
+// SuspendShortcuts reports whether the ring has stopped using the shortcuts, and is repeated until then. The next message then
+// waits for the token, and [Machine.Hand] can save the state.
+func (m *Machine) SuspendShortcuts(now clock.Instant) bool {
 	if m.capability.suspend(now); m.begin(now) && !m.capability.released() {
 		m.cancelHold()
 		m.end()

@@ -147,7 +147,7 @@ func (m *Machine) receiveRoundTrip(from totem.NodeID, trailer []byte, foreign bo
 
 // ShortcutStats is the state of the token shortcuts, for monitoring.
 type ShortcutStats struct {
-	// Supported is set while all members have the shortcuts, and none is synchronizing or being upgraded.
+	// Supported is set while all members have the shortcuts, and none is synchronizing or has suspended them.
 	Supported bool
 	// Sequencer assigns the sequence numbers; 0 stands for whoever has the token. Successor gets the token from this node.
 	Sequencer, Successor totem.NodeID

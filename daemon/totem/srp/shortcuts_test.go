@@ -31,7 +31,7 @@ func (n *node) turnShortcuts(on bool) {
 }
 
 func (n *node) tryReplace() bool {
-	ready := n.m.PrepareHandOver(n.w.now)
+	ready := n.m.SuspendShortcuts(n.w.now)
 	if n.execute(); ready {
 		n.replace()
 	}
@@ -70,6 +70,26 @@ func TestOneMemberTurnsShortcutsOff(t *testing.T) {
 		}
 	}
 	expect(t, "ring", w.node(1).m.Ring(), ring)
+}
+
+// The route changes from 1, 2, 3, 4 to 1, 3, 4, 2, so the token returns to node 3 without a visit to node 2.
+func TestRoutingConfirmsNothing(t *testing.T) {
+	for wait := time.Duration(0); wait < 100*time.Millisecond; wait += 10 * time.Millisecond {
+		w := sites("abab", 5*time.Millisecond).form(t)
+		sender, deaf := w.node(3), w.node(2)
+		sender.src.guarantee = totem.Safe
+		sender.turnShortcuts(false)
+		w.converse(3, 1, 3, 0)
+		w.drop = func(_, to *node, frame []byte) bool { return to == deaf && new(wire.Mcast).Parse(frame) == nil }
+		sender.turnShortcuts(true)
+		w.runFor(wait)
+		before := len(sender.hist.events)
+		sender.send(8)
+		w.runFor(200 * time.Millisecond)
+		order, _ := w.route()
+		expectList(t, "route", order, 1, 3, 4, 2)
+		expect(t, "deliveries", len(sender.hist.events), before)
+	}
 }
 
 func TestMixedRingHasNoShortcuts(t *testing.T) {

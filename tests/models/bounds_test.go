@@ -1,13 +1,13 @@
 //go:build system && long
 
-package model
+package models
 
 import (
 	"testing"
 )
 
 func TestRuleWithLargerBounds(t *testing.T) {
-	checkRule(t, "primary.pml", "-O2",
+	checkRule(t, primaryModel, "-O2",
 		"NODES=3 SESSIONS=2 DURABLE=1",
 		"NODES=3 SERVERS=2 SESSIONS=3",
 		"NODES=3 SERVERS=2 SESSIONS=3 DURABLE=3",
@@ -20,9 +20,13 @@ func TestRuleWithLargerBounds(t *testing.T) {
 }
 
 func TestMajorityRuleWithLargerBounds(t *testing.T) {
-	checkRule(t, "majority.pml", "-O2",
+	checkRule(t, majorityModel, "-O2",
 		"SESSIONS=2 FAULTS=3",
 		"SESSIONS=2 FAULTS=2 SILENT=1",
 		"NODES=5 SESSIONS=1 FAULTS=1",
 	)
+}
+
+func TestSequencerWithLargerBounds(t *testing.T) {
+	checkRule(t, sequencerModel, "-O2", "NODES=3 HOPS=7", "NODES=2 HOPS=9")
 }

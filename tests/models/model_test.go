@@ -1,6 +1,6 @@
 //go:build system
 
-package model
+package models
 
 import (
 	"os"
@@ -9,6 +9,12 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+)
+
+const (
+	primaryModel   = "libcorosync-go/replica/model/primary.pml"
+	majorityModel  = "libcorosync-go/replica/model/majority.pml"
+	sequencerModel = "daemon/totem/internal/sequencer/sequencer.pml"
 )
 
 // verify searches the state space of a model with the given macros, and returns the verifier's report.
@@ -20,7 +26,8 @@ func verify(t *testing.T, file, macros, optimization string) string {
 		}
 	}
 	dir := t.TempDir()
-	model, err := os.ReadFile(file)
+	model, err := os.ReadFile(filepath.Join("../..", file))
+	file = filepath.Base(file)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(dir, file), model, 0o644)
 	}
@@ -61,7 +68,7 @@ func checkRule(t *testing.T, file, optimization string, bounds ...string) {
 }
 
 func TestRule(t *testing.T) {
-	checkRule(t, "primary.pml", "-O1",
+	checkRule(t, primaryModel, "-O1",
 		"NODES=3 SESSIONS=2",
 		"NODES=3 SESSIONS=2 DURABLE=7",
 		"NODES=3 SERVERS=2 SESSIONS=2",
@@ -71,7 +78,7 @@ func TestRule(t *testing.T) {
 
 // Each part of the rule is necessary, and the properties are strong enough to show that.
 func TestMutantsFail(t *testing.T) {
-	checkMutants(t, "primary.pml", []mutant{
+	checkMutants(t, primaryModel, []mutant{
 		{"MUTANT_LATEST_RING_WINS", "keepsAcknowledgedWrite"},
 		{"MUTANT_NO_ATTEMPTS", "singlePrimary"},
 		{"MUTANT_NO_HISTORY_CHECK", "keepsAcknowledgedWrite"},
@@ -82,18 +89,31 @@ func TestMutantsFail(t *testing.T) {
 }
 
 func TestMajorityRule(t *testing.T) {
-	checkRule(t, "majority.pml", "-O1", "SESSIONS=2 FAULTS=1")
-	checkRule(t, "majority.pml", "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
+	checkRule(t, majorityModel, "-O1", "SESSIONS=2 FAULTS=1")
+	checkRule(t, majorityModel, "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
 }
 
 func TestMajorityMutantsFail(t *testing.T) {
-	checkMutants(t, "majority.pml", []mutant{
+	checkMutants(t, majorityModel, []mutant{
 		{"MUTANT_BLANK_NODE_VOTES", "singlePrimary"},
 		{"MUTANT_DAMAGED_COPY_COUNTS", "keepsAcknowledgedWrite"},
 		{"MUTANT_SHORTEST_COPY_WINS", "keepsAcknowledgedWrite"},
 		{"MUTANT_MINORITY_COMMITS", "keepsAcknowledgedWrite"},
 		{"MUTANT_LAST_AT_ACCEPTANCE", "majorityContinues"},
 		{"MUTANT_NO_CUT SILENT=1", "neverDiscardsAsPrefix"},
+	})
+}
+
+func TestSequencer(t *testing.T) {
+	checkRule(t, sequencerModel, "-O0", "NODES=2 HOPS=6", "NODES=3 HOPS=4")
+}
+
+func TestSequencerMutantsFail(t *testing.T) {
+	checkMutants(t, sequencerModel, []mutant{
+		{"MUTANT_DUPLICATE_TOKEN NODES=2 HOPS=6", "oneHolder"},
+		{"MUTANT_DUPLICATE_APPOINTS NODES=2 HOPS=6", "oneHolder"},
+		{"MUTANT_HAND_OVER_UNANNOUNCED NODES=2 HOPS=6", "oneHolder"},
+		{"MUTANT_LISTEN_BEFORE_VISIT NODES=2 HOPS=6", "oneHolder"},
 	})
 }
 
