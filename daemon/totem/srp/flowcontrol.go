@@ -40,7 +40,8 @@ func (f *flowState) windows(c *Config) (visit, window uint32) { return f.pace.wi
 func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle bool, members int, backlog uint32) (allowed, window uint32) {
 	rotation := f.sinceToken(now)
 	if f.wasIdle {
-		rotation = 0
+		// Nobody waits for short rotations, and a small window would spread retransmissions over many holds.
+		rotation, f.pace.quick = 0, 0
 	}
 	if c.Adapt && rotation > 0 {
 		f.pace.age(rotation, t.FCC == 0 || t.FCC <= uint32(members) && rotation >= slowRotation)
