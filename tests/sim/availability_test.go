@@ -33,6 +33,8 @@ func TestRareLastingFaults(t *testing.T) {
 		"pauses are shorter than the probe timeout":   11144,
 		"pacing delays the probes of a healthy node":  14798,
 		"C node installs a ring too early":            17514,
+		"clique prefers a node that has failed":       445,
+		"one retransmission for each token hold":      828,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

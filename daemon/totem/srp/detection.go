@@ -32,9 +32,9 @@ func (m *Machine) lastRing() detector.Ring {
 	case m.members.state == Operational:
 		return detector.Ring{ID: m.members.ring, Members: m.members.memb}
 	case m.recovery.oldSaved:
-		return detector.Ring{ID: m.recovery.oldRing}
+		return detector.Ring{ID: m.recovery.oldRing, Failed: m.members.failed}
 	}
-	return detector.Ring{ID: m.members.ring}
+	return detector.Ring{ID: m.members.ring, Failed: m.members.failed}
 }
 
 // hear takes a JOIN, MERGE_DETECT or heartbeat.

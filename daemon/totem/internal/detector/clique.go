@@ -27,7 +27,7 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 // it has been unchanged for a merge interval. Its end takes effect at once.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
-	if d.lossyEverywhere() || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
+	if d.lossyEverywhere() || needless(&a, ring.Failed) || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
 		a = earshot.Apart{}
 	}
 	if !slices.Equal(a.Shut, d.proposed) {
@@ -36,6 +36,13 @@ func (d *Detector) Update(now clock.Instant, ring Ring) {
 	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge {
 		d.verdict = a
 	}
+}
+
+// needless reports whether a clique would exclude a node although each broken path already ends at a failed one.
+func needless(a *earshot.Apart, failed []totem.NodeID) bool {
+	candidate := func(id totem.NodeID) bool { return !slices.Contains(failed, id) }
+	return slices.ContainsFunc(a.Shut, candidate) &&
+		!slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return candidate(p[0]) && candidate(p[1]) })
 }
 
 // excludesHealthier reports whether a clique would cost a healthy node its membership because of a culprit. The links of a

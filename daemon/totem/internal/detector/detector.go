@@ -32,6 +32,8 @@ type Ring struct {
 	ID totem.RingID
 	// Members is nil once the owner has given the ring up.
 	Members []totem.NodeID
+	// Failed has the nodes that the owner has since left out of the next ring.
+	Failed []totem.NodeID
 }
 
 func (r Ring) has(id totem.NodeID) bool { return slices.Contains(r.Members, id) }
