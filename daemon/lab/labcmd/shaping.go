@@ -18,8 +18,11 @@ import (
 
 const maxDelay = time.Minute
 
-// readShaping takes an amount, and then nodes or one list of sites.
+// readShaping takes an amount, and then nodes or one list of sites. An @ may join the two.
 func (r *request) readShaping(words []string) (err error) {
+	if len(words) > 0 {
+		words = append(strings.SplitN(words[0], "@", 2), words[1:]...)
+	}
 	if r.Command == "delay" {
 		r.Delay, err = readDelay(words)
 	} else {
@@ -63,7 +66,7 @@ func readLoss(words []string) (float64, error) {
 func (p *plan) shapingOption(command string) func(string) error {
 	return func(value string) error {
 		r := request{Command: command, Link: fault.AllLinks}
-		err := r.readShaping(strings.SplitN(value, "@", 2))
+		err := r.readShaping([]string{value})
 		p.Shaping = append(p.Shaping, r)
 		return err
 	}

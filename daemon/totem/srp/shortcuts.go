@@ -74,7 +74,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (prob
 	promises := !m.waitingTransAck && m.capability.promises(m.now)
 	short.capable = unanimous(&s.Capable, promises, members)
 
-	probe, successor := short.route.Visit(route.Visit{Now: m.now, Rotation: rotation, Capable: short.capable, Off: m.cfg.ShortcutsOff}, s)
+	probe, successor := short.route.Visit(route.Visit{Now: m.now, Light: !m.order.tokenHeld && !m.flow.loaded, Capable: short.capable, Off: m.cfg.ShortcutsOff}, s)
 	if successor != 0 {
 		m.members.reroute(successor)
 	}

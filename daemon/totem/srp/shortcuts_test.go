@@ -50,11 +50,17 @@ func TestRouteVisitsEachSiteOnce(t *testing.T) {
 
 func TestRouteFollowsTheNetwork(t *testing.T) {
 	w := uniform(6, 0).form(t)
-	w.distance = sites("ababab", 5*time.Millisecond).distance
-	w.converse(1, 3, 20, 200*time.Millisecond)
-	order, _ := w.route()
-	expectList(t, "route", order, 1, 3, 5, 6, 2, 4)
-	expect(t, "sequenced", w.node(1).m.Sequenced(), true)
+	const d = 5 * time.Millisecond
+	for _, next := range []struct {
+		sites  string
+		length time.Duration
+	}{{"ababab", 2 * d}, {"abcabc", 3 * d}, {"aaabbb", 2 * d}} {
+		w.distance = sites(next.sites, d).distance
+		w.converse(1, 3, 40, 200*time.Millisecond)
+		_, length := w.route()
+		expect(t, next.sites, length, next.length)
+		expect(t, "sequenced", w.node(1).m.Sequenced(), true)
+	}
 }
 
 func TestOneMemberTurnsShortcutsOff(t *testing.T) {

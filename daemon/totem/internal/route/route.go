@@ -27,8 +27,8 @@ func New(self totem.NodeID, members []totem.NodeID) Route {
 // Visit describes a visit of the token.
 type Visit struct {
 	Now clock.Instant
-	// Rotation is the time of one without load.
-	Rotation time.Duration
+	// Light is set if the ring is neither idle, when probes would be wasted, nor so loaded that they would measure queues.
+	Light bool
 	// Capable is set if all members will understand the token's trailer at their next visit.
 	Capable bool
 	// Off is set if this node wants the order of node IDs.
@@ -42,17 +42,17 @@ func (r *Route) Visit(v Visit, t *wire.Shortcuts) (probe []totem.NodeID, success
 		r.beginRotation(v.Capable, t)
 	}
 	if v.Capable {
-		finished := false
+		changed := false
 		if !v.Off {
-			probe, finished = r.step(v.Now, v.Rotation)
+			probe, changed = r.step(v.Now, v.Light)
 		}
-		if finished || v.Off != r.off {
+		if changed || v.Off != r.off {
 			t.Route, r.off = t.Route|wire.Outdated, v.Off
 		}
 	}
 	if v.Off {
 		t.Route |= wire.ByNodeID
-	} else if !r.complete || r.shortest != nil {
+	} else if !r.complete {
 		t.Route |= wire.Measuring
 	}
 	if t.Route&wire.Routing != 0 {

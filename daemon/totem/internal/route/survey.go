@@ -14,7 +14,8 @@ const (
 	// replyVisits is the wait for the last reply. A round trip takes no longer than a rotation.
 	replyVisits = 2
 	// pausePerMember separates two surveys, so that a node's rate of probes does not grow with the ring.
-	pausePerMember = 250 * time.Millisecond
+	// retryPerMember applies while a result is missing.
+	pausePerMember, retryPerMember = time.Second, 250 * time.Millisecond
 	// noise is the largest difference between two times that scheduling may explain.
 	noise = 500 * time.Microsecond
 )
@@ -26,8 +27,7 @@ type survey struct {
 
 	result   []time.Duration
 	complete bool          // each member has a result
-	rotation time.Duration // when the last survey began
-	at       clock.Instant // when it began or, once it is over, ended
+	at       clock.Instant // when the last survey began or, once it is over, ended
 
 	shortest []time.Duration // of the running survey; nil if there is none
 	probed   int
@@ -35,7 +35,7 @@ type survey struct {
 	due      []totem.NodeID
 }
 
-// RoundTrip returns the shortest round trip to a member in the last survey to which it has replied.
+// RoundTrip returns the shortest round trip to a member since its distance last changed.
 func (s *survey) RoundTrip(id totem.NodeID) (d time.Duration, known bool) {
 	i, member := slices.BinarySearch(s.members, id)
 	if !member {
@@ -55,19 +55,22 @@ func (s *survey) Replied(now clock.Instant, from totem.NodeID, sent clock.Instan
 	}
 }
 
-func (s *survey) expired(now clock.Instant, rotation time.Duration) bool {
-	changed := max(rotation, s.rotation) > 2*min(rotation, s.rotation)+noise
-	return s.at == 0 || (changed || !s.complete) && now.Sub(s.at) >= time.Duration(len(s.members))*pausePerMember
+func (s *survey) expired(now clock.Instant) bool {
+	age := now.Sub(s.at) / time.Duration(len(s.members))
+	return s.at == 0 || age >= pausePerMember || !s.complete && age >= retryPerMember
 }
 
-// step runs at each token visit. It returns the members to probe, and whether there is a new result.
-func (s *survey) step(now clock.Instant, rotation time.Duration) (probe []totem.NodeID, finished bool) {
+// step runs at each token visit. It returns the members to probe, and whether the result has changed.
+func (s *survey) step(now clock.Instant, light bool) (probe []totem.NodeID, changed bool) {
+	if s.complete && !light {
+		return nil, false
+	}
 	n := len(s.members)
 	if s.shortest == nil {
-		if !s.expired(now, rotation) {
+		if !s.expired(now) {
 			return nil, false
 		}
-		s.shortest, s.probed, s.waited, s.at, s.rotation = make([]time.Duration, n), 0, 0, now, rotation
+		s.shortest, s.probed, s.waited, s.at = make([]time.Duration, n), 0, 0, now
 		s.shortest[s.self] = 1
 	}
 	total := samples * (n - 1)
@@ -81,10 +84,14 @@ func (s *survey) step(now clock.Instant, rotation time.Duration) (probe []totem.
 		return nil, false
 	}
 	for i, d := range s.shortest {
-		if d != 0 {
-			s.result[i] = d
+		switch old := s.result[i]; {
+		case d == 0:
+		case old == 0 || (d-old).Abs() > old/4+noise:
+			s.result[i], changed = d, true
+		default:
+			s.result[i] = min(d, old)
 		}
 	}
 	s.shortest, s.at, s.complete = nil, now, !slices.Contains(s.result, 0)
-	return nil, true
+	return nil, changed
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // perNodeKeys may differ between nodes without harm.
-var perNodeKeys = []string{"totem.keyfile", "totem.udp_segmentation", "totem.crypto_model", "quorum.cancel_wait_for_all"}
+var perNodeKeys = []string{"totem.keyfile", "totem.udp_segmentation", "totem.token_shortcuts", "totem.crypto_model", "quorum.cancel_wait_for_all"}
 
 // setting is a cmap key with its value.
 type setting struct{ key, value string }
