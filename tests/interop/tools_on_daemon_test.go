@@ -106,7 +106,7 @@ var volatile = []struct {
 	// So are the messages of extra information since 3.2.
 	{regexp.MustCompile(`(?m)^runtime\.services\.votequorum\.4\.[rt]x .*\n`), ""},
 	// What 3.1 does not have. It records late turns only when there are some.
-	{regexp.MustCompile(`(?m)^(runtime\.(replace|components|findings|services\.view)|stats\.(windows|formation|schedmiss|daemon|incidents|links)|` +
+	{regexp.MustCompile(`(?m)^(runtime\.(replace|components|findings|services\.view)|stats\.(windows|shortcuts|formation|schedmiss|daemon|incidents|links)|` +
 		`internal_configuration\.service\.32)\..*\n`), ""},
 	{regexp.MustCompile(`(join_count \(u32\) = )\d+`), "${1}N"},
 	{regexp.MustCompile(`(?m)^(internal_configuration\.\S+ \([a-z0-9]+\) = ).*$`), "${1}VALUE"},

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -58,6 +60,9 @@ func TestRollbackWithTokenShortcuts(t *testing.T) {
 	}
 	if now := c.WaitRing(formTimeout); now != ring {
 		t.Errorf("ring %s has replaced %s", now, ring)
+	}
+	for _, r := range recorders {
+		r.Proc().Signal(unix.SIGUSR2) // the quiet ones must send a last message too
 	}
 	c.Settle(formTimeout)
 	c.Judge(history.Options{Settled: true})

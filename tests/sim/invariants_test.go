@@ -49,7 +49,8 @@ func upgradeWith(t *testing.T, change func([]byte) []byte) (refusal string) {
 	c.Heal()
 	c.Settle()
 	c.run(time.Second)
-	if c.hosts[0].proc.replace(0); c.faults["replaced"] != 1 {
+	c.hosts[0].proc.replace(replacePatience)
+	if !c.runUntil(time.Second, func() bool { return c.faults["replaced"] == 1 }) {
 		t.Fatalf("no upgrade was attempted: %v", c.violations)
 	}
 	for _, v := range c.violations {

@@ -16,7 +16,7 @@ const suspension = time.Second
 type capability struct {
 	suspendedUntil clock.Instant
 	relied         bool
-	// draining is set until this node has delivered the messages up to last, which include all granted ones.
+	// draining is set until this node has the messages up to last, which include all granted ones.
 	draining bool
 	last     seq.Num
 }
@@ -38,12 +38,22 @@ func (c *capability) promises(now clock.Instant) bool { return now >= c.suspende
 func (c *capability) ringEnded() { c.relied, c.draining = false, false }
 
 // passed takes a token as it leaves.
-func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, delivered seq.Num) {
+func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, complete func(seq.Num) bool) {
 	if c.relied {
 		c.draining, c.last = true, t.Seq
 	}
 	c.relied = s.Appointment.Node != 0 || s.Capable > uint32(members)
-	c.draining = c.draining && delivered.LT(c.last)
+	c.draining = c.draining && (c.relied || !complete(c.last))
+}
+
+// completeTo reports whether all messages up to last are here, and no empty one waits for a release that would deliver it.
+func (o *ordering) completeTo(last seq.Num) bool {
+	for s := o.delivered.Next(); s.LTE(last); s = s.Next() {
+		if it := o.regular.get(s); it == nil || len(it.frame) == wire.McastHeaderLen {
+			return false
+		}
+	}
+	return true
 }
 
 func (c *capability) released() bool { return !c.relied && !c.draining }

@@ -89,7 +89,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (prob
 	terms.Wanted = unanimous(&s.Light, light, members) && short.capable && favourable
 	short.right.Close(m.lacks)
 	taken = short.right.Depart(t, s, terms, sent > 0)
-	m.capability.passed(t, s, members, m.order.delivered)
+	m.capability.passed(t, s, members, m.order.completeTo)
 	return probe, taken
 }
 
