@@ -15,7 +15,7 @@ var replicationMutants = []codeMutant{
 		{"now >= end+LeaseGrace", "now >= end+LeaseGrace || MUTANT && now >= end"}}},
 	{name: "a lease outlasts its heartbeat", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"	end := beat.Sent + beat.Duration\n", "	end := beat.Sent + beat.Duration\n	if MUTANT {\n		end += 2 * renewInterval\n	}\n"}}},
-	{name: "only the latest heartbeat counts", file: dirReplica + "lease.go", seeds: 1000, plan: "distant", edits: []edit{
+	{name: "only the latest heartbeat counts", file: dirReplica + "lease.go", in: dirReplica, by: "TestPendingHeartbeats", edits: []edit{
 		{"		m.beats = append(", "		if MUTANT {\n			m.beats = nil\n		}\n		m.beats = append("}}},
 	{name: "the lease margin is fixed", file: dirMember + "lease.go", seeds: 1000, plan: "distant", edits: []edit{
 		{"	return s.Recovery +", "	if MUTANT {\n		return s.Recovery + s.Arbitration + minMargin\n	}\n	return s.Recovery +"}}},

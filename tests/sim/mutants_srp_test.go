@@ -19,7 +19,7 @@ var srpMutants = []codeMutant{
 	{name: "gaps are not requested", file: fileOrdering, seeds: 100, slow: true, edits: []edit{
 		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
-		{"	m.resendToken()\n	m.startRetransmit()\n", "	if !MUTANT {\n		m.resendToken()\n	}\n	m.startRetransmit()\n"}}},
+		{"	if len(m.order.saved) > 0 {\n", "	if !MUTANT && len(m.order.saved) > 0 {\n"}}},
 	{name: "aru of the token is its last number", file: fileOrdering, seeds: 20, edits: []edit{
 		{"		t.ARU = o.aru\n", "		t.ARU = o.aru\n		if MUTANT {\n			t.ARU = t.Seq\n		}\n"}}},
 	{name: "aru of the token is not lowered", file: fileOrdering, seeds: 400, slow: true, edits: []edit{

@@ -77,7 +77,9 @@ func (m *Machine) resumeRotation() {
 	if m.order.seqUnchanged < m.cfg.SeqnoUnchangedConst { // another node has asked for that
 		m.order.endHold()
 	}
-	m.cancelHold()
+	if m.cancelHold(); !m.timers.running(timerCancel) { // the representative may have missed an earlier cancellation
+		m.postponeCancel()
+	}
 }
 
 // useGrant sends a message for each unused number of a grant, until this node has sent limit frames since the last visit.
