@@ -91,6 +91,8 @@ func TestBulkStreamIsReadCompletely(t *testing.T) {
 		w := newWorld(t, Config{})
 		c := w.dial()
 		call(t, c, 1, 1) // the event stays unread
+		// A wake-up that fails would close the connection.
+		w.eventually("the wake-up", func() bool { return len(w.server.dirty) == 0 })
 		w.do(func() {
 			if stream(t, c, 0, n); hangUp {
 				c.Close()
