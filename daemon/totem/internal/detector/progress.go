@@ -291,7 +291,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r.charge(now, p.stallFrom, lost)
 		lasts := p.stallTo == now
 		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
-		long := lasts && stall >= max(d.cfg.Token, late+grace) && r.debt >= late
+		recovered := p.paths.find(id).missed&latest(window/2) == 0 // so the rest of this stall has another cause
+		long := lasts && !recovered && stall >= max(d.cfg.Token, late+grace) && r.debt >= late
 		if repeated || long && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
 			d.impose(now, r, candidates)
 		}
