@@ -66,7 +66,7 @@ func (w *world) await(what string, done func() bool) {
 	w.t.Helper()
 	for end := w.now.Add(10 * time.Second); !done(); w.run(w.next()) {
 		if w.now > end {
-			w.t.Fatalf("%s: waiting in vain for %s: %s", w.stamp(), what, w.states())
+			w.t.Fatalf("%s: timed out waiting for %s: %s", w.stamp(), what, w.states())
 		}
 	}
 }

@@ -24,7 +24,7 @@ const (
 	timerSilence                 // next step of silence_timeout
 	timerCancel                  // a TOKEN_HOLD_CANCEL is repeated
 	timerProbe                   // next round of the probes that find the cause of a stall
-	timerFast                    // the last token is sent again, ahead of timerRetransmit
+	timerFast                    // retransmits the last token, ahead of timerRetransmit
 	timerRequest                 // a request to the sequencer is repeated
 	numTimers
 )
