@@ -113,6 +113,7 @@ func (d *Detector) Left(id totem.NodeID) {
 	d.forget(id, "it has exited")
 	d.terms.replying = without(d.terms.replying, id)
 	d.Withdrew(id)
+	d.dropExclusion(id)
 }
 
 // Gathering reports that the owner has begun to send JOINs, which count as heartbeats.

@@ -177,7 +177,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		}
 	}
 	p.roundAt = now
-	targets := d.targets(candidates)
+	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
@@ -220,9 +220,9 @@ func (d *Detector) unexplained(now clock.Instant) bool {
 func (d *Detector) LastRound() uint8 { return d.progress.paths.round }
 
 // targets omits the nodes that would not reply even if they were healthy.
-func (d *Detector) targets(candidates []totem.NodeID) []totem.NodeID {
+func (d *Detector) targets(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
 	var targets []totem.NodeID
-	for _, id := range slices.Concat(candidates, d.quarantine.onProbation(), d.quarantine.excludedBy) {
+	for _, id := range slices.Concat(candidates, d.quarantine.onProbation(), d.informants(now)) {
 		if id != d.cfg.Self && (d.cfg.Echo || d.Replies(id)) {
 			targets = with(targets, id)
 		}

@@ -113,6 +113,23 @@ func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member,
 	}
 }
 
+// informants returns the nodes that an isolated node asks whether its quarantine continues. A probation ends with the daemon
+// that has imposed it, so all nodes are asked once those daemons are silent.
+func (d *Detector) informants(now clock.Instant) []totem.NodeID {
+	if d.Isolated() && now.Sub(d.quarantine.excludedAt) > d.cfg.Token {
+		return d.terms.replying
+	}
+	return d.quarantine.excludedBy
+}
+
+// dropExclusion takes a node that has exited.
+func (d *Detector) dropExclusion(by totem.NodeID) {
+	if slices.Equal(d.quarantine.excludedBy, []totem.NodeID{by}) {
+		d.endIsolation()
+	}
+	d.quarantine.excludedBy = without(d.quarantine.excludedBy, by)
+}
+
 func (d *Detector) inMinority() bool {
 	var others []totem.NodeID
 	for _, m := range d.terms.members {
