@@ -127,7 +127,7 @@ func TestDelayLoad(t *testing.T) {
 		tab.addMedian(name, client.onNode3(p, "safe", 0.5, 0), sameMedian)
 	}}
 	for _, top := range []topology{threeNodes, eightNodes, twoSites} {
-		tab.on(t, s, top, func(t *testing.T) pair { return top.beside(t, s, released) }, allSend(2, 10), allSend(1, 1000), safe)
+		tab.on(t, s, top, func(t *testing.T) pair { return top.beside(t, s, released) }, allSend(6, 10), allSend(1, 1000), safe)
 	}
 	tab.report(t, s)
 }
