@@ -2,9 +2,11 @@ package sim
 
 import "testing"
 
-// A paced backlog prolongs a stall for seconds after a short partition has healed.
+// A stall continues after a short partition has healed: through a paced backlog, or through the merges of other nodes.
 func TestRecoveredNodesAreNotQuarantined(t *testing.T) {
-	for _, v := range RunPlan(NewSitesPlan(9963), Options{LogLevel: -1}).Violations {
-		t.Error(v)
+	for _, p := range []Plan{NewSitesPlan(9963), NewSitesPlan(284)} {
+		for _, v := range RunPlan(p, Options{LogLevel: -1}).Violations {
+			t.Errorf("seed %d: %v", p.Seed, v)
+		}
 	}
 }

@@ -291,7 +291,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r.charge(now, p.stallFrom, lost)
 		lasts := p.stallTo == now
 		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
-		recovered := p.paths.find(id).missed&latest(window/2) == 0 // so the rest of this stall has another cause
+		// If the probes that were last due have been answered, the rest of this stall has another cause.
+		recovered := p.paths.find(id).missed&latest(d.cfg.patience()+poorMargin) == 0
 		long := lasts && !recovered && stall >= max(d.cfg.Token, late+grace) && r.debt >= late
 		if repeated || long && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
 			d.impose(now, r, candidates)
