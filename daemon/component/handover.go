@@ -20,6 +20,7 @@ func (s *Supervisor) Hand(st *handover.State) {
 	}
 	st.Value("components", &n)
 	st.Value("question", &s.question)
+	st.Optional("unstarted", &s.unstarted)
 	if !st.Saving() {
 		s.list = make([]*component, n)
 		for i := range s.list {
@@ -36,6 +37,7 @@ func (s *Supervisor) Hand(st *handover.State) {
 		if err := s.follow(c, c.current); err != nil {
 			st.Fail(err)
 		}
+		c.awaited = !c.current.Ready
 		c.current.Durable = cmp.Or(c.current.Durable, s.configuredDurability(c))
 		if c.current.Killed {
 			s.kill(c, c.current)
@@ -50,4 +52,5 @@ func (c *component) hand(st *handover.State) {
 	st.File("pid", &c.current.fd)
 	st.File("notice", &c.current.notice)
 	st.File("clients", &c.current.clients)
+	st.OptionalFile("output", &c.current.output)
 }

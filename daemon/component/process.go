@@ -50,6 +50,13 @@ type process struct {
 	Killed bool `handover:"Killed,optional"`
 	// Durable is the option of that name when it was started.
 	Durable string `handover:"Durable,optional"`
+	// Stats is the last X_STATS.
+	Stats map[string]uint64 `handover:"Stats,optional"`
+	// Logged is the offset up to which its standard error has been logged.
+	Logged int64 `handover:"Logged,optional"`
+
+	output  int      `handover:"-"` // its standard error
+	tailing runTimer `handover:"-"`
 
 	failure     string        `handover:"-"` // the last error that it reported
 	silence     runTimer      `handover:"-"` // since the last X_WATCHDOG
@@ -123,7 +130,7 @@ func hear() (fd int, address string, err error) {
 
 // start starts a program off the loop, and then calls then on it.
 func (s *Supervisor) start(c *component, program string, then func(*process, error)) {
-	p := &process{Program: program, Durable: s.configuredDurability(c), fd: -1, notice: -1, clients: -1}
+	p := &process{Program: program, Durable: s.configuredDurability(c), fd: -1, notice: -1, clients: -1, output: -1}
 	var err error
 	s.busy++
 	s.cfg.Offload(func() { err = p.start(c.Name, c.door, s.cfg.StateDir) }, func() {
@@ -175,12 +182,17 @@ func (p *process) start(name string, door int, stateDir string) error {
 	p.clients = pair[0]
 	theirs := os.NewFile(uintptr(pair[1]), "clients")
 	defer theirs.Close()
+	stderr, err := p.openOutput()
+	if err != nil {
+		return err
+	}
+	defer stderr.Close()
 	program, file := p.Program, ""
 	if filepath.Ext(program) == plugins {
 		program, file = runner(), program
 	}
 	cmd := &exec.Cmd{
-		Path: "/proc/self/exe", Args: []string{Launcher, program}, Dir: "/", Stdout: os.Stdout, Stderr: os.Stderr,
+		Path: "/proc/self/exe", Args: []string{Launcher, program}, Dir: "/", Stdout: os.Stdout, Stderr: stderr,
 		Env: []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "COROSYNC_COMPONENT=" + name, "COROSYNC_COMPONENT_FILE=" + file,
 			"COROSYNC_COMPONENT_LISTEN=3", "COROSYNC_COMPONENT_CLIENTS=4", "NOTIFY_SOCKET=" + address,
 			amfFile + "=" + os.Getenv(amfFile), "STATE_DIRECTORY=" + stateDir},
@@ -203,15 +215,16 @@ func (p *process) close() {
 	p.silence.stop()
 	p.stopping.stop()
 	p.dying.stop()
+	p.tailing.stop()
 	for _, w := range p.watch {
 		w.Remove()
 	}
-	for _, fd := range []int{p.fd, p.notice, p.clients} {
+	for _, fd := range []int{p.fd, p.notice, p.clients, p.output} {
 		if fd >= 0 {
 			unix.Close(fd)
 		}
 	}
-	p.watch, p.fd, p.notice, p.clients = nil, -1, -1, -1
+	p.watch, p.fd, p.notice, p.clients, p.output = nil, -1, -1, -1, -1
 }
 
 // follow has the loop look at what a process says, and at its end.
@@ -223,6 +236,7 @@ func (s *Supervisor) follow(c *component, p *process) error {
 	p.watch = append(p.watch, says)
 	ends, err := s.cfg.Loop.Watch(p.fd, loop.Readable, loop.Low, func(uint32) {
 		s.said(c, p)
+		s.logOutput(c, p, true)
 		how := p.fate()
 		p.close()
 		s.ended(c, p, how)
@@ -232,6 +246,7 @@ func (s *Supervisor) follow(c *component, p *process) error {
 		return err
 	}
 	p.watch = append(p.watch, ends)
+	p.tailing.start(s.cfg.Loop, 0, outputInterval, func() { s.logOutput(c, p, false) })
 	s.armWatchdog(c, p) // after a live upgrade
 	if c.Name == s.cfg.Provider {
 		return s.converse(c, p)
@@ -284,6 +299,8 @@ func (s *Supervisor) said(c *component, p *process) {
 			case "X_STATUS":
 				p.Problem = printable(ipcmsg.WithoutAgentOutput(value))
 				s.publishProblem(c)
+			case "X_STATS":
+				p.Stats = parseStats(value)
 			case "X_SERVICE_1X":
 				if n, err := strconv.Atoi(value); err == nil && n >= 0 {
 					p.Service = n + 1

@@ -42,6 +42,10 @@ func (s *Supervisor) replace(name, program string) error {
 	if c == nil {
 		return fmt.Errorf("%s is not loaded", name)
 	}
+	if c.down() && !s.draining {
+		s.restartWith(c, program)
+		return nil
+	}
 	s.beginReplacement(c, program, false, func(err error) { s.result(name, err) })
 	return nil
 }
@@ -201,6 +205,8 @@ func (s *Supervisor) finish(c *component, err error) {
 	if err != nil {
 		err = fmt.Errorf("%s: %w", c.Name, err)
 		s.cfg.Log.Errorf("service %v", err)
+	} else {
+		c.crashes = crashes{}
 	}
 	r.done(err)
 }

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
@@ -82,6 +83,8 @@ type Supervisor struct {
 	drainTimer runTimer
 
 	question []byte // the last one to the quorum provider
+
+	unstarted map[string]string // why configured services could not be loaded
 }
 
 // component is a service with a name.
@@ -97,6 +100,11 @@ type component struct {
 	leaving bool          `handover:"leaving"`
 
 	replacing *replacement `handover:"-"`
+
+	crashes    crashes     `handover:"-"`
+	restart    clock.Timer `handover:"-"` // ends the pause after a crash
+	superseded bool        `handover:"-"` // Program has been replaced since the last start
+	awaited    bool        `handover:"-"` // a command waits for the outcome of the start
 }
 
 // New returns a supervisor that runs nothing yet, and takes commands.
@@ -141,6 +149,7 @@ func (s *Supervisor) startConfigured(name, program string, failed func(error)) {
 			err = fmt.Errorf("%w; waiting for the process that has it to exit", err)
 			s.cfg.Loop.After(time.Second, func() { s.startConfigured(name, program, func(error) {}) })
 		}
+		s.noteUnstarted(name, err)
 		failed(err)
 	})
 }
@@ -174,7 +183,7 @@ func (s *Supervisor) command() {
 	if len(words) < 3 {
 		words = append(words, "", "")
 	}
-	name, program := words[1], words[2]
+	name, program := words[1], s.configuredProgram(words[1], words[2])
 	_ = s.cfg.DB.SetString(KeyResult, text) // so that the same result twice is a change
 	if s.draining {
 		s.result(name, errShuttingDown)
@@ -184,8 +193,11 @@ func (s *Supervisor) command() {
 	switch verb, loaded := words[0], s.find(name) != nil; {
 	case verb == "load" && loaded:
 		err = fmt.Errorf("%s is already loaded", name)
-	case verb == "load":
+	case verb == "load", verb == "replace" && s.unstarted[name] != "":
 		s.locate(name, program, s.load, failed)
+	case verb == "unload" && s.unstarted[name] != "":
+		delete(s.unstarted, name)
+		s.result(name, nil)
 	case verb == "unload":
 		err = s.unload(name)
 	case verb == "replace" && !loaded:
@@ -234,8 +246,9 @@ func (s *Supervisor) load(name, program string) error {
 	if err != nil {
 		return err
 	}
-	c := &component{Name: name, Program: program, door: door, pause: firstPause}
+	c := &component{Name: name, Program: program, door: door, pause: firstPause, awaited: true}
 	s.list = append(s.list, c)
+	delete(s.unstarted, name)
 	s.cfg.Log.Noticef("service %s: starting %s", name, program)
 	s.run(c)
 	return nil
@@ -287,14 +300,17 @@ func exists(path string) bool {
 
 // run starts the current process of a component.
 func (s *Supervisor) run(c *component) {
+	c.restart, c.superseded = nil, false
 	s.publish(c, "starting")
 	s.start(c, c.Program, func(p *process, err error) {
 		if err != nil {
 			s.cfg.Log.Errorf("service %s: %v", c.Name, err)
+			c.crashes.add(err.Error(), false)
+			s.reportStart(c, fmt.Errorf("%s: %w", c.Name, err))
 			s.again(c)
 			return
 		}
-		if c.current = p; c.leaving {
+		if c.current = p; c.leaving || c.superseded {
 			s.stop(c, p)
 		}
 		s.publish(c, "starting")
@@ -309,7 +325,7 @@ func (s *Supervisor) again(c *component) {
 	}
 	c.Restarts++
 	s.publish(c, "crashed")
-	s.cfg.Loop.After(c.pause, func() {
+	c.restart = s.cfg.Loop.After(c.pause, func() {
 		if s.find(c.Name) == c && c.current == nil && s.mayRestart(c) {
 			s.run(c)
 		}
@@ -362,7 +378,7 @@ func (s *Supervisor) ready(c *component, p *process) {
 	}
 	s.cfg.Log.Noticef("service %s: version %s is running as process %d", c.Name, p.Version, p.PID)
 	s.publish(c, "running")
-	s.result(c.Name, nil)
+	s.reportStart(c, nil)
 }
 
 // ended is called when a process has ended.
@@ -376,13 +392,17 @@ func (s *Supervisor) ended(c *component, p *process, how string) {
 	if p == c.current {
 		c.current = nil
 		s.speak(c)
-		if s.mayRestart(c) {
+		if s.mayRestart(c) && !c.superseded {
 			s.cfg.Log.Errorf("service %s: process %d exited (%s); restarting it", c.Name, p.PID, how)
-			s.result(c.Name, fmt.Errorf("%s exited (%s); restarting it", c.Name, how))
+			s.reportStart(c, fmt.Errorf("%s exited (%s); restarting it", c.Name, how))
 		}
 		if s.cfg.Loop.Now().Sub(p.since) > steadyTime {
 			c.pause = firstPause
+			if p.Ready {
+				c.crashes = crashes{}
+			}
 		}
+		c.crashes.add(how, p.Ready)
 		s.again(c)
 	}
 }

@@ -147,3 +147,6 @@ func knetStats(o *stats.Out, t *knet.Transport) {
 		}
 	})
 }
+
+// Stats returns the statistics map, to which the process adds its own keys.
+func (n *Node) Stats() *stats.Registry { return n.stats }

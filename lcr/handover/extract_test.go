@@ -85,6 +85,8 @@ func (x *extractor) call(pkg *packages.Package, call *ast.CallExpr, stack []ast.
 		x.parts = append(x.parts, partName(pkg, call.Args[0])+"/\tscope\n")
 	case "File":
 		x.parts = append(x.parts, partName(pkg, call.Args[0])+"\tdescriptor\n")
+	case "OptionalFile":
+		x.parts = append(x.parts, partName(pkg, call.Args[0])+optionalMark+"\tdescriptor\n")
 	case "Optional":
 		x.part(pkg, partName(pkg, call.Args[0])+optionalMark, call.Args[1], stack)
 	case "Value":

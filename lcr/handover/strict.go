@@ -63,3 +63,13 @@ func (s *State) Finish() error {
 	}
 	return s.err
 }
+
+// OptionalFile is [State.File] for a descriptor that the other process need not have. If it is missing, *fd becomes -1.
+func (s *State) OptionalFile(name string, fd *int) {
+	name += optionalMark
+	if _, ok := s.parts[s.prefix+name]; !ok && !s.saving {
+		*fd = -1
+		return
+	}
+	s.File(name, fd)
+}

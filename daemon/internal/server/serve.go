@@ -196,6 +196,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	}); err != nil {
 		return fail(exitFatal, err)
 	}
+	s.services.RegisterStats(s.node.Stats())
 	lp.OnTurnEnd(s.turnEnd)
 	if from != nil {
 		if err := s.takeOver(from, state); err != nil {

@@ -13,7 +13,7 @@ const (
 	logInfo
 )
 
-// logged takes a message of the plug-in. Standard error alone is not enough, because the daemon's systemd unit discards it.
+// logged takes a message of the plug-in. Standard error alone is not enough, because earlier daemons do not log it.
 func (s *server) logged(priority uint32, text string) {
 	switch {
 	case priority <= logWarning:
@@ -21,7 +21,7 @@ func (s *server) logged(priority uint32, text string) {
 	case priority == logNotice:
 		s.log.Notice(text)
 	}
-	if priority <= logInfo {
+	if priority == logInfo || priority < logInfo && os.Getenv("COROSYNC_COMPONENT") == "" {
 		fmt.Fprintf(os.Stderr, "<%d>%s: %s\n", priority, s.set.Name, text) // as journald reads it
 	}
 }
