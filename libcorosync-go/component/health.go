@@ -33,6 +33,7 @@ func (s *Server) monitor(ctx context.Context) {
 		case <-s.timer.C:
 			s.input(s.core.Tick)
 		case <-ticker.C:
+			s.Do(s.compareReplicas)
 			s.Do(s.reportHealth)
 		case <-ctx.Done():
 			return
@@ -43,6 +44,7 @@ func (s *Server) monitor(ctx context.Context) {
 // reportHealth feeds the watchdog, and logs a wait that has lasted since the previous call.
 func (s *Server) reportHealth() {
 	s.notices.Watchdog(watchdogTimeout)
+	s.notices.Stats(s.stats())
 	text, advice := s.diagnose()
 	lasting := text == "" || text == s.suspected
 	if s.suspected = text; !lasting || text == s.problem {

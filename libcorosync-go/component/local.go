@@ -74,6 +74,7 @@ func (c *Local) Change(change []byte) (number uint64, err error) {
 func (c *Local) Send(change []byte) (number uint64) {
 	c.changed = true
 	c.last++
+	c.server.commits.proposed(c.number, c.last)
 	c.server.machine.Propose(c.number, c.last, change)
 	return c.last
 }

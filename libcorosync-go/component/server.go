@@ -21,9 +21,11 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+	"github.com/corosync-go/corosync/libcorosync-go/component/internal/audit"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/census"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
@@ -85,6 +87,9 @@ type Server struct {
 	RootOnly bool
 	// PublicSummary lets read-only users call [Service.Ask] with an empty question. The response must hold no secret.
 	PublicSummary bool
+	// NoComparison turns off the periodic comparison of snapshots with the other nodes. Set it if a snapshot has values
+	// of its own node, or is too expensive.
+	NoComparison bool
 
 	// Several members in one process are told apart by process, and share a listener. For tests.
 	process  uint32
@@ -115,6 +120,8 @@ type Server struct {
 	timer              *time.Timer // for the core
 	stopFencing        func()
 	notices            *notify.Queue
+	comparison         comparison
+	commits            commitTimer
 
 	window window
 	out    *outbox.Queue
@@ -179,6 +186,7 @@ func (s *Server) run(ctx context.Context) error {
 		return err
 	}
 	s.self = replica.Member{Node: node, Process: s.process}
+	s.comparison.Audit = audit.New(s.self, lease.Now())
 	if err := s.open(ctx, config, votes.Type() == quorum.Free); err != nil {
 		return fmt.Errorf("component %s: %w", s.Name, err)
 	}
@@ -222,6 +230,7 @@ func (s *Server) run(ctx context.Context) error {
 	if s.Ready != nil {
 		s.Do(s.Ready)
 	}
+	s.Do(func() { s.notices.Stats(s.stats()) })
 	_, _ = sd.SdNotify(false, sd.SdNotifyReady+"\nX_VERSION="+s.Version)
 	s.handshakes.Go(func() { s.accept(life, listener, end) })
 	select {
@@ -294,6 +303,10 @@ func (s *Server) listen() (net.Listener, error) {
 
 func (s *Server) deliver(place uint64, node, pid uint32, msg []byte) {
 	s.input(func() {
+		if audit.IsMessage(msg) {
+			s.deliverComparison(replica.Member{Node: node, Process: pid}, msg)
+			return
+		}
 		s.storage.group(func() { s.core.Deliver(replica.Member{Node: node, Process: pid}, place, append([]byte(nil), msg...)) })
 	})
 }
@@ -304,7 +317,10 @@ func (s *Server) membership(_ []byte, members, left, joined []cpg.Address) {
 	newRing := slices.ContainsFunc(slices.Concat(left, joined), func(a cpg.Address) bool {
 		return a.Reason == cpg.ReasonNodeDown || a.Reason == cpg.ReasonNodeUp
 	})
-	s.input(func() { s.core.View(processes(members), processes(left), newRing) })
+	s.input(func() {
+		s.comparison.View(processes(left))
+		s.core.View(processes(members), processes(left), newRing)
+	})
 }
 
 func processes(list []cpg.Address) []replica.Member {
@@ -376,6 +392,7 @@ func (h host) Send(msg []byte) {
 }
 
 func (h host) Answer(c Client, number uint64, answer []byte) {
+	h.commits.applied(c.Number, number)
 	if remote := h.sessions[c.Number]; remote != nil {
 		remote.answer(number, answer)
 	} else if local := h.locals[c.Number]; local != nil {
@@ -385,6 +402,7 @@ func (h host) Answer(c Client, number uint64, answer []byte) {
 }
 
 func (h host) Lost() {
+	h.commits = commitTimer{}
 	for _, c := range h.sessions {
 		c.end()
 	}
@@ -420,12 +438,8 @@ func (s *Server) status() string {
 	} else if s.core.FencingReason() != "" {
 		state = "fencing"
 	}
-	nodes := make(map[uint32]bool) // one has two members while its service is replaced
-	for _, m := range s.machine.Members() {
-		nodes[m.Node] = true
-	}
 	return fmt.Sprintf("version %s\nstate %s\nmembers %d\nclients %d\nchanges %d\n",
-		s.Version, state, len(nodes), len(s.sessions)+len(s.locals), s.changes) + s.health()
+		s.Version, state, s.nodeCount(), len(s.sessions)+len(s.locals), s.changes) + s.health()
 }
 
 // Tell sends an event to a client. It is called from the methods of the service only, on all nodes:

@@ -149,6 +149,7 @@ func (c *session) requests(in *bufio.Reader) error {
 				c.write(frame(kindRefused, number, refusal(err)))
 			} else {
 				c.changed = true
+				s.commits.proposed(c.number, number)
 				s.machine.Propose(c.number, number, body)
 				s.machine.Proceed()
 			}

@@ -135,6 +135,8 @@ type Machine struct {
 	placement
 	voting voting
 	recent recent
+
+	observer observer
 }
 
 // New returns a member with an empty state that speaks only protocol 1. Under that protocol the last ring with quorum
@@ -494,6 +496,7 @@ func (m *Machine) apply(n int) {
 		if m.one(e); i == m.old-1 {
 			m.rejoined()
 		}
+		m.notifyObserver()
 	}
 	m.applying = nil
 	m.forget(n)

@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// kind is the first byte of a message.
+// kind is the first byte of a message. Values from 0x80 belong to the host.
 type kind byte
 
 const (

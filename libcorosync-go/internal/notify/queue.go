@@ -58,7 +58,9 @@ func (q *Queue) put(key, text string) {
 func (q *Queue) Warningf(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	q.Warning(text)
-	fmt.Fprintf(os.Stderr, "%s: %s\n", q.name, text)
+	if os.Getenv("COROSYNC_COMPONENT") == "" {
+		fmt.Fprintf(os.Stderr, "%s: %s\n", q.name, text)
+	}
 }
 
 // Warning writes only to the daemon's log.
@@ -71,14 +73,17 @@ func (q *Queue) Noticef(format string, args ...any) { q.put("X_NOTICE", fmt.Spri
 func (q *Queue) Status(problem string) { q.put("X_STATUS", problem) }
 
 // Watchdog asks the supervisor to restart the process unless it calls again within timeout.
-func (q *Queue) Watchdog(timeout time.Duration) { q.periodic("X_WATCHDOG", timeout) }
+func (q *Queue) Watchdog(timeout time.Duration) { q.periodic("X_WATCHDOG", timeout.Milliseconds()) }
 
 // Extend asks for more time after SIGTERM.
-func (q *Queue) Extend(by time.Duration) { q.periodic("X_EXTEND", by) }
+func (q *Queue) Extend(by time.Duration) { q.periodic("X_EXTEND", by.Milliseconds()) }
+
+// Stats publishes the statistics of the service.
+func (q *Queue) Stats(values string) { q.periodic("X_STATS", values) }
 
 // periodic leaves the room in the queue to the messages that are sent only once.
-func (q *Queue) periodic(key string, d time.Duration) {
+func (q *Queue) periodic(key string, value any) {
 	if len(q.notices) < cap(q.notices)/8 {
-		q.put(key, fmt.Sprint(d.Milliseconds()))
+		q.put(key, fmt.Sprint(value))
 	}
 }
