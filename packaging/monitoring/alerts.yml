@@ -174,3 +174,35 @@ groups:
           description: >-
             `corosync-status --check` shows why the last live upgrade failed. Fix the cause and run
             `corosync-cfgtool --replace` on that node, or restart corosync there during maintenance.
+
+      - alert: CorosyncServiceFailed
+        expr: corosync_service_state{state="failed"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: service {{ $labels.service }} on {{ $labels.instance }} cannot start, or keeps exiting
+          description: >-
+            `corosync-status --check` shows how it has failed, and the corosync log has its standard error.
+            `corosync-cfgtool --replace NAME FILE` runs another executable.
+
+      - alert: CorosyncServiceUnavailable
+        expr: sum without (state) (corosync_service_state{state=~"starting|waiting|fencing|hung"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: service {{ $labels.service }} on {{ $labels.instance }} is not serving requests
+          description: >-
+            It waits for quorum, for a node with a later state or for fencing, or it hangs.
+            `corosync-status --check` shows the cause and the remedy.
+
+      - alert: CorosyncReplicasDiffer
+        expr: max by (job, service) (corosync_service_differing_replicas) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: the replicas of service {{ $labels.service }} differ
+          description: >-
+            The service is not deterministic, or memory is damaged. `corosync-status --check` names the
+            nodes and the remedy.

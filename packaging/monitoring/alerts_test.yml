@@ -71,6 +71,11 @@ tests:
       - {series: 'corosync_totem_retransmissions_total{job="c",instance="n2:10405"}', values: 0+20x120}
       - {series: 'corosync_totem_received_frames_total{job="c",instance="n2:10405",type="messages"}', values: 0+900x120}
       - {series: 'corosync_upgrade_pending{job="c",instance="n2:10405"}', values: 1x120}
+      - {series: 'corosync_service_state{job="c",instance="n2:10405",service="a",state="failed"}', values: 1x120}
+      - {series: 'corosync_service_state{job="c",instance="n2:10405",service="b",state="fencing"}', values: 1x115 0x5}
+      - {series: 'corosync_service_state{job="c",instance="n2:10405",service="b",state="waiting"}', values: 0x115 1x5}
+      - {series: 'corosync_service_state{job="c",instance="n2:10405",service="d",state="running"}', values: 1x120}
+      - {series: 'corosync_service_differing_replicas{job="c",instance="n2:10405",service="d"}', values: 1x120}
       # A slow ring, and one whose token was late once.
       - {series: 'corosync_totem_token_rotation_seconds{job="c",instance="n2:10405"}', values: 0.6x120}
       - {series: 'corosync_totem_token_timeout_seconds{job="c",instance="n2:10405"}', values: 1x120}
@@ -94,3 +99,6 @@ tests:
           - {labels: '{alertname="CorosyncTokenSlow"}', value: 2}
           - {labels: '{alertname="CorosyncNotScheduled"}', value: 1}
           - {labels: '{alertname="CorosyncUpgradePending"}', value: 1}
+          - {labels: '{alertname="CorosyncServiceFailed"}', value: 1}
+          - {labels: '{alertname="CorosyncServiceUnavailable"}', value: 1}
+          - {labels: '{alertname="CorosyncReplicasDiffer"}', value: 1}

@@ -141,12 +141,23 @@ func TestAlerts(t *testing.T) {
 	}
 	l.clears(n1, "upgrade-pending")
 
+	careless := BuildGo(t, "tests/netns/testdata/careless")
+	for _, n := range l.Nodes {
+		n.Exec(l.cfgtool, "--load", "diverging", careless)
+	}
+	if _, err := n1.Try(l.cfgtool, "--load", "crashing", careless); err == nil {
+		t.Error("a crashing service was loaded without an error")
+	}
+	fires("CorosyncServiceFailed", idle)
+	fires("CorosyncReplicasDiffer", idle)
+
 	l.Node(4).Stop()
 	n3.Kill()
 	fires("CorosyncDown", idle)
 	fires("CorosyncNodeMissing", idle)
 	n2.Kill()
 	fires("CorosyncQuorumLost", idle)
+	fires("CorosyncServiceUnavailable", idle)
 	fires("CorosyncNodeStopped", idle)
 	for _, m := range regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(rules, -1) {
 		if !slices.Contains(fired, m[1]) {

@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"io"
 	"log"
@@ -235,7 +236,11 @@ func TestSlowDaemon(t *testing.T) {
 		}
 		return cmap.New(ctx, conntest.New(func(request []byte) []byte {
 			r, err := ipcmsg.ParseCmapGetRequest(request)
-			switch {
+			switch id := binary.NativeEndian.Uint32(request); {
+			case id == uint32(ipcmsg.CmapReqIterInit):
+				return ipcmsg.CmapHandleResponse{Error: cserr.OK}.Append(nil)
+			case id == uint32(ipcmsg.CmapReqIterNext): // no service is loaded
+				return ipcmsg.CmapIterNextResponse{Error: cserr.NoSections}.Append(nil)
 			case err != nil: // it selects the map
 				return ipcmsg.AppendResponse(nil, 0, cserr.OK)
 			case strings.HasPrefix(string(r.Key), "stats.knet.node"):

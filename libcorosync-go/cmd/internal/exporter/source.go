@@ -79,7 +79,7 @@ func (s *source) pass(ctx context.Context) (*reading, error) {
 		}
 	}
 	// The many. A daemon that is too busy for all of them is no daemon that is down.
-	for _, part := range []func() error{r.readTraffic, r.readClients} {
+	for _, part := range []func() error{r.readServices, r.readTraffic, r.readClients} {
 		if err := part(); errors.Is(err, context.DeadlineExceeded) {
 			r.addBool(complete, false)
 			return r, nil

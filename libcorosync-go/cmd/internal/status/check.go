@@ -52,6 +52,7 @@ func (c *Cluster) check() []Finding {
 	c.checkSettings(add)
 	c.checkNodes(add)
 	c.checkServices(add)
+	c.checkComponents(add)
 	c.checkUpgrades(add)
 	return found
 }

@@ -33,6 +33,8 @@ type Cluster struct {
 	Device    *QuorumDevice   `json:"quorum_device"`
 	Incidents []view.Incident `json:"incidents"` // the latest of the local node, newest first
 
+	Components []Component `json:"components"`
+
 	width int // of the terminal, or 0
 }
 

@@ -20,7 +20,7 @@ var severities = map[string]string{
 	"no-quorum": severityCritical, "cut-off": severityCritical, "unheard": severityCritical,
 	"service-waiting": severityCritical, "service-hung": severityCritical, "state-dir": severityCritical, "shm-full": severityCritical,
 	"loopback-address": severityCritical, "config-mismatch": severityCritical, "node-missing": severityCritical,
-	"delivery-stuck": severityCritical,
+	"delivery-stuck": severityCritical, "service-failed": severityCritical, "replicas-differ": severityCritical,
 
 	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning, "durability-pending": severityWarning,
 	"duplicate-node": severityWarning, "config-behind": severityWarning,

@@ -28,7 +28,7 @@ var patterns = slices.Concat([]string{
 	"stats.knet.node*.link*.enabled", "stats.knet.node*.link*.connected", "stats.knet.node*.link*.latency_ave",
 	"stats.knet.node*.link*.mtu", "stats.knet.node*.link*.tx_ping_packets", "stats.knet.node*.link*.rx_pong_packets",
 	"stats.knet.node*.link*.down_count", "stats.links.*", "stats.daemon.version", absencePattern, ipcmsg.MutePrefix + "*",
-	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued", problem.Pattern,
+	"stats.ipcs.service*.procname", "stats.ipcs.service*.queued", problem.Pattern, componentPrefix + "*",
 }, counters, stopPatterns, upgrade.Keys, upgrade.LocalKeys)
 
 // Source looks at the cluster again and again. The zero value is ready.
@@ -160,7 +160,7 @@ func (s *Source) listGroups(ctx context.Context) ([]Group, error) {
 
 // assemble makes one picture of the answers. here is the node that was asked.
 func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
-	c := &Cluster{Time: now, Here: here, Nodes: []*Node{}, Changes: []Change{}, Incidents: []view.Incident{}}
+	c := &Cluster{Time: now, Here: here, Nodes: []*Node{}, Changes: []Change{}, Incidents: []view.Incident{}, Components: []Component{}}
 	var own *view.View
 	for i := range answers {
 		if answers[i].Node == here {
@@ -185,6 +185,7 @@ func assemble(answers []view.View, here uint32, now time.Time) *Cluster {
 	}
 	slices.SortFunc(c.Nodes, func(a, b *Node) int { return cmp.Compare(a.ID, b.ID) })
 	c.readAbsences()
+	c.readComponents()
 	for _, x := range slices.Backward(own.Changes) {
 		c.Changes = append(c.Changes, Change{
 			Time: now.Add(-time.Duration(x.Ago) * time.Millisecond), Ring: x.Ring, Members: list(x.Members), Joined: list(x.Joined),

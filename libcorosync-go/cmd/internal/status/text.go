@@ -40,6 +40,7 @@ func (c *Cluster) tables(w io.Writer) {
 		}
 		t.Flush()
 	}
+	c.componentsTable(w)
 	c.servicesTables(w)
 	if len(c.Incidents) > 0 {
 		c.incidentsTable(w)

@@ -194,6 +194,15 @@ function drawGroups(c) {
 	table("groups", ["Group", "Member nodes"], c.groups.map(g => [g.name, make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
 }
 
+function drawComponents(c) {
+	const shown = (value, format = String) => value === null ? "-" : format(value);
+	at("loaded").hidden = !c.components?.length;
+	if (at("loaded").hidden) return;
+	table("components", ["Service", "Node", "State", "Restarts", "Durable", "Bytes", "Commit time", "Lag", "Lease"], c.components.map(x => [
+		x.name, nameOf(c, x.node), marked(x.state, x.state === "running" ? "good" : "bad"), x.restarts, shown(x.durable, yes => yes ? "yes" : "no"),
+		shown(x.bytes), shown(x.commit_us, us => `${(us / 1000).toFixed(1)} ms`), shown(x.lag), shown(x.lease_ms, duration)]));
+}
+
 function drawServices(c) {
 	const s = c.services;
 	const wants = list => make("td", { class: "long" }, list.map(w => (w.node ? nameOf(c, w.node) : "orphaned") + (w.exclusive ? "" : " (shared)")).join(", ") || "-");
@@ -256,7 +265,7 @@ async function look() {
 			document.body.classList.remove("stale");
 			drawState(cluster);
 		}
-		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawLinks, drawChanges, drawGroups, drawServices]) draw(cluster);
+		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawLinks, drawChanges, drawGroups, drawComponents, drawServices]) draw(cluster);
 		drawCharts(history);
 	}
 	if (problem) drawStale(`Cannot query the daemon: ${problem}`);
