@@ -51,6 +51,7 @@ type session struct {
 	last  uint64     // number of a lock, or of what is open
 	idle  []opening
 	locks map[uint64]*Lock
+	users int // of c: the session until it ends, and each pin
 }
 
 // opening is a name that is open. It can have one exclusive lock.
@@ -70,7 +71,7 @@ func connect(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &session{c: c, locks: make(map[uint64]*Lock)}
+	s := &session{c: c, locks: make(map[uint64]*Lock), users: 1}
 	quorate := false
 	s.votes, err = quorum.Dial(ctx, quorum.Options{Callbacks: quorum.Callbacks{Notify: func(now bool, _ uint64, _ []uint32) {
 		if quorate && !now {
@@ -105,7 +106,7 @@ func (s *session) follow(run func(context.Context) error) {
 func (s *session) end() {
 	s.once.Do(func() {
 		s.lease.Stop()
-		s.c.Close()
+		s.unpin()
 		s.votes.Close()
 	})
 }

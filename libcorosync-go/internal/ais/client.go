@@ -131,6 +131,9 @@ func (c *Client) Run(ctx context.Context, handle func(event Answer) error) error
 // Connected reports, without waiting, whether the service is still there. It must not run concurrently with Close.
 func (c *Client) Connected() bool { return c.main.Connected() }
 
+// Fd is the socket of the main connection. It is valid until Close.
+func (c *Client) Fd() int { return c.main.Fd() }
+
 // Close ends the connections. Calls that wait return.
 func (c *Client) Close() error {
 	c.mu.Lock()
