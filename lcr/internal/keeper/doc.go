@@ -1,4 +1,4 @@
-// Package keeper ends the whole process tree of an AMF component, also when the service has been killed or hangs.
+// Package keeper ends the whole process tree of an AMF component or a job, also when its owner has been killed or hangs.
 //
 //	service -- deadlines, pidfds --> keeper process --> start command --> its descendants
 //
@@ -7,4 +7,13 @@
 // it has no child left. That needs no cgroup, namespace or capability.
 //
 // The keeper inherits the priority of the service, so a busy component cannot delay it.
+//
+// # Jobs
+//
+// A [Job] is a foreground command under a lock. Its caller takes the place of the service, and is exposed to a user's signals:
+//
+//   - The keeper and the command inherit the lock's connection, so the exit of the caller does not release the lock.
+//   - The command stays in the caller's process group, for the terminal. The keeper leaves the session.
+//   - The caller is a subreaper too, and kills the tree if the keeper is killed.
+//   - The kernel sends SIGCONT to either process when it has to act, so SIGSTOP does not disable them.
 package keeper

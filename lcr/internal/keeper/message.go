@@ -13,6 +13,10 @@ const (
 	msgStarted  = 'S' // from the keeper: the process ID of the command
 	msgFailed   = 'F' // from the keeper: the command's exit status or signal, if it is not 0
 
+	msgSignal     = 'K' // to a job's keeper: a signal for the command
+	msgExited     = 'X' // from a job's keeper: the wait status of a command that it has not killed
+	msgNotStarted = 'N' // from a job's keeper: the errno of execve
+
 	messageSize = 9
 )
 
