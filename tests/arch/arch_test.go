@@ -49,7 +49,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
 	{paths: []string{"libcorosync-go/fence", "lcr/fencecore"}},
-	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/cmd"}, among: true},
+	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/lockjob", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
 	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/fips", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},

@@ -26,6 +26,9 @@ func arrange(app *cli.App, args []string) commandLine {
 		switch flag := flagSyntax.FindStringSubmatch(arg); {
 		case l.incomplete != "":
 			l.flags, l.incomplete = append(l.flags, arg), ""
+		case l.command.Name == lockName: // the options of its command are not ours
+			l.operands = args[i:]
+			return l
 		case arg == "--":
 			l.operands = append(l.operands, args[i+1:]...)
 			return l

@@ -43,6 +43,7 @@ func (s *session) complete(ctx context.Context, app *cli.App, words []string) (c
 	current := words[len(words)-1]
 	switch line := arrange(app, words[:len(words)-1]); {
 	case line.incomplete != "" || len(words) > 1 && words[len(words)-2] == "=":
+	case line.command.Name == lockName && !acceptsLockOption(line.operands):
 	case strings.HasPrefix(current, "-"):
 		for _, f := range append(line.command.Flags, cli.HelpFlag) {
 			candidates = append(candidates, "--"+f.Names()[0])

@@ -85,6 +85,7 @@ type report struct {
 	Token    string          `json:"token,omitempty"`
 	Address  string          `json:"address,omitempty"`
 	Expires  time.Time       `json:"expires,omitzero"`
+	Lock     *lockReport     `json:"lock,omitempty"`
 }
 
 // output prints text as a command proceeds, or collects it for one JSON document.

@@ -46,6 +46,12 @@ func (s *session) execute(ctx context.Context, args []string) int {
 	if s.json = line.json; line.incomplete != "" {
 		return s.flush(fail(badUsage, "%s needs a value", line.incomplete))
 	}
+	if line.command.Name == lockName && !line.help {
+		request, err := parseLock(append(line.flags, line.operands...))
+		if line.help = request.help; !line.help {
+			return s.lock(ctx, request, err)
+		}
+	}
 	err := app.RunContext(ctx, line.argv())
 	if code, ok := errors.AsType[delegated](err); ok {
 		return int(code)
