@@ -48,7 +48,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/replica"}, among: true},
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
-	{paths: []string{"libcorosync-go/fence", "lcr/fencecore"}},
+	{paths: []string{"libcorosync-go/fence", "libcorosync-go/election", "lcr/fencecore"}},
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/lockjob", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 

@@ -3,6 +3,7 @@ package lck
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -338,9 +339,18 @@ func (s *State) Load(saved []byte) error {
 }
 
 // Ask lists the resources, each with its locks: the node, whether it is exclusive, and whether it is held.
-func (s *State) Ask([]byte) []byte {
+// The question "prefix TEXT" selects the names that start with TEXT. Earlier releases ignore it.
+func (s *State) Ask(question []byte) []byte {
+	prefix, filtered := strings.CutPrefix(string(question), "prefix ")
+	var names []string
+	for name := range s.resources {
+		if !filtered || strings.HasPrefix(name, prefix) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
 	var w pack.Writer
-	for _, name := range slices.Sorted(maps.Keys(s.resources)) {
+	for _, name := range names {
 		w.Bytes([]byte(name))
 		w.Uint(uint64(len(s.resources[name].locks)))
 		for _, l := range s.resources[name].locks {
