@@ -1,0 +1,2 @@
+// Package locks tests corosyncctl lock and package election on real clusters.
+package locks
