@@ -20,7 +20,7 @@ const root = "../.."
 // foreignManPages are the manual pages of other projects that the documentation may cite.
 var foreignManPages = []string{
 	"corosync-qdevice.8", "corosync-qnetd.8", "dlm_controld.8", "sbd.8",
-	"getent.1", "nsenter.1", "nft.8", "nsswitch.conf.5",
+	"flock.1", "getent.1", "nsenter.1", "nft.8", "nsswitch.conf.5",
 }
 
 var manReference = regexp.MustCompile(`([A-Za-z][\w.-]*)\(([13578])\)`)
