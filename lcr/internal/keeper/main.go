@@ -167,9 +167,7 @@ func (t *tree) kill(childless <-chan struct{}) {
 		dying = append(dying, p.killTree()...)
 	}
 	for round := minRound; ; round = min(2*round, maxRound) {
-		for _, p := range killChildren(os.Getpid()) {
-			p.close()
-		}
+		killDownwards(openChildren(os.Getpid()))
 		select {
 		case <-childless:
 			awaitAll(dying)

@@ -25,12 +25,31 @@ func (p process) killTree() []process {
 		p.close()
 		return nil
 	}
-	killed := killChildren(p.pid)
+	var killed []process
+	for _, child := range openChildren(p.pid) {
+		killed = append(killed, child.killTree()...)
+	}
 	_ = p.signal(unix.SIGKILL) // it can only have exited meanwhile
 	return append(killed, p)
 }
 
-func killChildren(parent int) (killed []process) {
+// killDownwards kills processes, and then their descendants. Unlike killTree it stops none, because those would stay stopped if
+// the caller were killed in turn. It can miss a new child, so only a subreaper may use it, repeatedly.
+func killDownwards(roots []process) {
+	for _, p := range roots {
+		below := openChildren(p.pid)
+		if p.signal(unix.SIGKILL) == unix.ESRCH { // its ID may have been reused
+			for _, other := range below {
+				other.close()
+			}
+			below = nil
+		}
+		p.close()
+		killDownwards(below)
+	}
+}
+
+func openChildren(parent int) (opened []process) {
 	for _, pid := range children(parent) {
 		if pid == os.Getpid() {
 			continue
@@ -40,12 +59,12 @@ func killChildren(parent int) (killed []process) {
 			continue
 		}
 		if p := (process{pid, pidfd}); parentOf(pid) == parent {
-			killed = append(killed, p.killTree()...)
+			opened = append(opened, p)
 		} else {
 			p.close()
 		}
 	}
-	return killed
+	return opened
 }
 
 // killAll kills the processes with their descendants, and waits for their exit.
