@@ -103,3 +103,13 @@ func TestRestartsLeaveTheResultAlone(t *testing.T) {
 		t.Errorf("result %q", result)
 	}
 }
+
+// Removing the service twice would close its socket twice.
+func TestUnloadWaitsForAStartInProgress(t *testing.T) {
+	r, name := newRelays(t), fmt.Sprint("relay", os.Getpid(), "unload")
+	must(t, r.load(name, "/bin/false"))
+	if must(t, r.unload(name)); r.find(name) == nil {
+		t.Fatal("the service was removed before its process")
+	}
+	r.until(func() bool { return r.find(name) == nil })
+}

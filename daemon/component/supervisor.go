@@ -355,7 +355,7 @@ func (s *Supervisor) remove(c *component) {
 		s.stop(c, c.current)
 		s.publish(c, "ending")
 		s.reportStuckUnload(c)
-	} else {
+	} else if c.restart != nil { // otherwise a process is being started, and run stops it
 		s.forget(c)
 	}
 }
