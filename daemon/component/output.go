@@ -22,6 +22,9 @@ const (
 	releaseUnit = 64 << 10
 )
 
+// stdout is inherited by all processes. Go's example tests reassign os.Stdout while a supervisor runs in their process.
+var stdout = os.Stdout
+
 // openOutput creates the file, and returns a descriptor for the child.
 func (p *process) openOutput() (*os.File, error) {
 	fd, err := unix.MemfdCreate("corosync-stderr", unix.MFD_CLOEXEC)

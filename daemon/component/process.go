@@ -192,7 +192,7 @@ func (p *process) start(name string, door int, stateDir string) error {
 		program, file = runner(), program
 	}
 	cmd := &exec.Cmd{
-		Path: "/proc/self/exe", Args: []string{Launcher, program}, Dir: "/", Stdout: os.Stdout, Stderr: stderr,
+		Path: "/proc/self/exe", Args: []string{Launcher, program}, Dir: "/", Stdout: stdout, Stderr: stderr,
 		Env: []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "COROSYNC_COMPONENT=" + name, "COROSYNC_COMPONENT_FILE=" + file,
 			"COROSYNC_COMPONENT_LISTEN=3", "COROSYNC_COMPONENT_CLIENTS=4", "NOTIFY_SOCKET=" + address,
 			amfFile + "=" + os.Getenv(amfFile), "STATE_DIRECTORY=" + stateDir},
