@@ -282,7 +282,5 @@ func TestWrongModel(t *testing.T) {
 		t.Errorf("it is loaded: %s", out)
 	}
 	const want = `/etc/corosync/amf.conf:2: unknown key "safAmfNodes" in safAmfCluster C, want one of: `
-	if out := c.Node(1).Proc().Output(); !strings.Contains(out, want) {
-		t.Errorf("it says %q, want %q", out, want)
-	}
+	c.Node(1).WaitLog(want, 0, formTimeout)
 }

@@ -273,6 +273,10 @@ func TestPage(t *testing.T) {
 				n.Sent = float64(10 + i + second*7%13)
 			}
 			c.Groups = []Group{{"pcmk", []Member{{1, 70}, {2, 71}}}, {"crmd", []Member{{1, 80}, {2, 81}}}}
+			c.Components = []Component{
+				{Name: "jobs", Node: 2, State: "starting", Restarts: 2},
+				{Name: "openais_lck", Node: 1, State: "running", Durable: new(false), Commit: new(uint64(420)), Lease: new(uint64(11500))},
+			}
 			c.Services = Services{
 				Checkpoints: []Checkpoint{{"safCkpt=counter,safApp=shop", 3, 1, 8}},
 				Locks:       []Lock{{"safLock=leader", []Want{{1, true}}, []Want{{2, true}}}},
