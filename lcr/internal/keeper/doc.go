@@ -10,7 +10,7 @@
 //
 // # Jobs
 //
-// A [Job] is a foreground command under a lock. Its caller takes the place of the service, and is exposed to a user's signals:
+// A [Job] is a foreground command under a lock. Its caller has the role of the service, and is exposed to a user's signals:
 //
 //   - The keeper and the command inherit the lock's connection, so the exit of the caller does not release the lock.
 //   - The command stays in the caller's process group, for the terminal. The keeper leaves the session.
