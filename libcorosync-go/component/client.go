@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 )
 
@@ -68,7 +69,7 @@ func Dial(ctx context.Context, name string, o Options) (*Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("component %s: %w", name, err)
 	}
-	c.life, c.end = context.WithCancel(context.Background())
+	c.life, c.end = context.WithCancel(instance.From(ctx).Select(context.Background()))
 	c.line = l
 	go c.read(l)
 	return c, nil
@@ -77,7 +78,7 @@ func Dial(ctx context.Context, name string, o Options) (*Conn, error) {
 // connect greets a process. The answer comes when all members know of this client.
 func (c *Conn) connect(ctx context.Context, session uint64) (*line, error) {
 	var d net.Dialer
-	conn, err := d.DialContext(ctx, "unix", address(c.name).Name)
+	conn, err := d.DialContext(ctx, "unix", address(instance.From(ctx).Socket(c.name)).Name)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotRunning, err)
 	}

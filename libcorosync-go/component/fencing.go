@@ -35,7 +35,7 @@ func (s *Server) checkFencing(ctx context.Context, c *settings) (err error) {
 func (h host) Fence(ring uint64) {
 	callOptional(h.stopFencing)
 	if ring != 0 && !h.stopped {
-		ctx, cancel := context.WithCancel(context.Background())
+		ctx, cancel := context.WithCancel(h.daemon.Select(context.Background()))
 		h.stopFencing = cancel
 		go h.awaitFencing(ctx, ring)
 	}

@@ -50,7 +50,7 @@ func (h host) Connected(client uint64) bool {
 func (h host) Survey(ring uint64) {
 	nodes := h.core.LiveCluster().Nodes
 	go func() {
-		ctx, cancel := context.WithTimeout(context.Background(), surveyTimeout)
+		ctx, cancel := context.WithTimeout(h.daemon.Select(context.Background()), surveyTimeout)
 		defer cancel()
 		vacant, err := census.Vacant(ctx, h.Name) // after another error, the core asks again
 		if errors.Is(err, errors.ErrUnsupported) {

@@ -25,6 +25,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/census"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/lease"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/notify"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/outbox"
@@ -95,8 +96,9 @@ type Server struct {
 	process  uint32
 	listener net.Listener
 
-	handshakes sync.WaitGroup  // accept, and the clients that it has not admitted yet
-	settings   member.Settings // the last ones that configure has applied
+	daemon     *instance.Instance // nil if it is the host's
+	handshakes sync.WaitGroup     // accept, and the clients that it has not admitted yet
+	settings   member.Settings    // the last ones that configure has applied
 	keys       *cmap.Client
 	guests     guests
 
@@ -146,6 +148,10 @@ const (
 // node by then, the clients go on with that one. In a process that the daemon has started, it raises GOMAXPROCS to 8,
 // and lets the heap grow by at least 16 MB between collections.
 func (s *Server) Run(ctx context.Context) error {
+	if s.daemon = instance.From(ctx); s.daemon != nil {
+		return s.run(ctx)
+	}
+	tuneRuntime()
 	err := s.run(ctx)
 	notify.Error(err)
 	return err
@@ -155,7 +161,6 @@ func (s *Server) run(ctx context.Context) error {
 	if s.Name == "" || s.Service == nil {
 		return errors.New("component: a server needs a name and a service")
 	}
-	tuneRuntime()
 	s.sessions, s.locals, s.ready = make(map[uint64]*session), make(map[uint64]*Local), make(chan struct{})
 	if s.process == 0 {
 		s.process = uint32(os.Getpid())
@@ -163,6 +168,9 @@ func (s *Server) run(ctx context.Context) error {
 	s.window.init()
 	s.out, s.notices, s.progress.L = outbox.New(), notify.NewQueue(s.Name), &s.mu
 	defer s.notices.Close()
+	if s.daemon != nil {
+		s.notices.Redirect(s.daemon.Log)
+	}
 	s.storage, s.timer = &storage{server: s}, time.NewTimer(0)
 	defer s.storage.close()
 
@@ -231,7 +239,9 @@ func (s *Server) run(ctx context.Context) error {
 		s.Do(s.Ready)
 	}
 	s.Do(func() { s.notices.Stats(s.stats()) })
-	_, _ = sd.SdNotify(false, sd.SdNotifyReady+"\nX_VERSION="+s.Version)
+	if s.daemon == nil {
+		_, _ = sd.SdNotify(false, sd.SdNotifyReady+"\nX_VERSION="+s.Version)
+	}
 	s.handshakes.Go(func() { s.accept(life, listener, end) })
 	select {
 	case <-life.Done():
@@ -287,8 +297,8 @@ func (s *Server) listen() (net.Listener, error) {
 		return s.listener, nil
 	}
 	v := os.Getenv(ListenEnv)
-	if v == "" {
-		return net.ListenUnix("unix", address(s.Name))
+	if v == "" || s.daemon != nil {
+		return net.ListenUnix("unix", address(s.daemon.Socket(s.Name)))
 	}
 	fd, err := strconv.Atoi(v)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -93,6 +94,9 @@ func (c *settings) stateDir(ctx context.Context, base, name string, node uint32)
 	configured, err := c.text(ctx, "system.state_dir")
 	fromEnvironment, _, _ := strings.Cut(os.Getenv("STATE_DIRECTORY"), ":")
 	base = cmp.Or(base, fromEnvironment, configured, defaultStateDir)
+	if instance.From(ctx) != nil { // a test must not touch the files of production
+		base = configured
+	}
 	return filepath.Join(base, "services", fmt.Sprintf("%s.%d", strings.ReplaceAll(name, "/", "%2F"), node)), err
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
 )
@@ -58,7 +59,7 @@ type Client struct {
 // Errors carry an errno: that of connect (ECONNREFUSED: no daemon), of the files (ENOSPC: no shared memory), or the daemon's
 // answer.
 func Dial(ctx context.Context, service, maxMessage int) (*Client, error) {
-	return DialAt(ctx, SocketName, service, maxMessage)
+	return DialAt(ctx, instance.From(ctx).Socket(SocketName), service, maxMessage)
 }
 
 // DialAt is Dial of a socket with another name in the abstract namespace.

@@ -1,6 +1,7 @@
 package lck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 )
 
 var (
@@ -38,7 +40,8 @@ var reasons = ais.Reasons(nil)
 
 // Client takes locks. Methods may be called from any goroutine. It connects when it is needed, also after a loss.
 type Client struct {
-	dialing ctxsync.Mutex // held while connecting
+	dialing ctxsync.Mutex      // held while connecting
+	daemon  *instance.Instance // the first one that a context has selected; guarded by dialing
 
 	mu      sync.Mutex // guards the next ones
 	current *session
@@ -95,7 +98,8 @@ func (c *Client) session(ctx context.Context) (*session, error) {
 	if s, err := c.connected(); s != nil || err != nil {
 		return s, err
 	}
-	s, err := connect(ctx)
+	c.daemon = cmp.Or(c.daemon, instance.From(ctx))
+	s, err := connect(c.daemon.Select(ctx))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {

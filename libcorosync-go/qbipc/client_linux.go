@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/sock"
 	"github.com/corosync-go/corosync/libcorosync-go/ring"
 	"github.com/corosync-go/corosync/libcorosync-go/shm"
@@ -66,7 +67,7 @@ type Client struct {
 // Dial connects to a service ("cmap", ...) and asks for messages of maxMessage bytes. ctx bounds the handshake. Errors
 // carry an errno: that of connect (ECONNREFUSED: no daemon), or the daemon's answer, see Pending.Refuse.
 func Dial(ctx context.Context, service string, maxMessage int) (*Client, error) {
-	c, err := Start(service, maxMessage)
+	c, err := Start(instance.From(ctx).Socket(service), maxMessage)
 	if err != nil {
 		return nil, err
 	}

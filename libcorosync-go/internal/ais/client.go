@@ -10,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
 )
 
 // Service is one of them.
@@ -21,6 +22,7 @@ type Service struct {
 // Client is a program's connection to a service, and others for calls that wait long. Methods may be called from any goroutine.
 type Client struct {
 	service Service
+	daemon  *instance.Instance
 	main    *conn.Conn
 
 	acquiring call.Sequence
@@ -35,7 +37,7 @@ const maxIdle = 4
 
 // Dial connects to a service of this node.
 func Dial(ctx context.Context, s Service) (*Client, error) {
-	c := &Client{service: s, others: make(map[*conn.Conn]bool)}
+	c := &Client{service: s, daemon: instance.From(ctx), others: make(map[*conn.Conn]bool)}
 	main, err := c.dial(ctx)
 	if err != nil {
 		return nil, call.Failed(err, call.Reasons{
@@ -47,7 +49,7 @@ func Dial(ctx context.Context, s Service) (*Client, error) {
 }
 
 func (c *Client) dial(ctx context.Context) (*conn.Conn, error) {
-	t, err := coroipc.Dial(ctx, c.service.Number, conn.DefaultMaxMessage)
+	t, err := coroipc.Dial(c.daemon.Select(ctx), c.service.Number, conn.DefaultMaxMessage)
 	if err != nil {
 		return nil, err
 	}

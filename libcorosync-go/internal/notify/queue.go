@@ -14,12 +14,13 @@ type Queue struct {
 	name    string
 	notices chan string
 	done    chan struct{}
+	log     func(service, text string) // see Redirect
 }
 
 // NewQueue returns the queue of a service.
 func NewQueue(name string) *Queue {
 	const capacity = 256
-	q := &Queue{name, make(chan string, capacity), make(chan struct{})}
+	q := &Queue{name: name, notices: make(chan string, capacity), done: make(chan struct{})}
 	go func() {
 		defer close(q.done)
 		for notice := range q.notices {
@@ -46,7 +47,16 @@ func (q *Queue) Close() {
 	}
 }
 
+// Redirect passes warnings and notices to log, and drops all else. Call it before the queue is used.
+func (q *Queue) Redirect(log func(service, text string)) { q.log = log }
+
 func (q *Queue) put(key, text string) {
+	if q.log != nil {
+		if key == "X_WARNING" || key == "X_NOTICE" {
+			q.log(q.name, text)
+		}
+		return
+	}
 	text = strings.ReplaceAll(text, "\n", "; ")
 	select {
 	case q.notices <- key + "=" + text[:min(len(text), maxReason)]:
@@ -58,7 +68,7 @@ func (q *Queue) put(key, text string) {
 func (q *Queue) Warningf(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	q.Warning(text)
-	if os.Getenv("COROSYNC_COMPONENT") == "" {
+	if q.log == nil && os.Getenv("COROSYNC_COMPONENT") == "" {
 		fmt.Fprintf(os.Stderr, "%s: %s\n", q.name, text)
 	}
 }
