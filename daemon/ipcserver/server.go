@@ -51,6 +51,8 @@ type Config struct {
 	Log    logsys.Logger
 	// Sockets makes clients exchange messages over datagram sockets instead of shared memory (system.qb_ipc_type: socket).
 	Sockets bool
+	// SocketPrefix starts the socket name of each service.
+	SocketPrefix string
 	// MaxQueueBytes bounds the waiting events of one connection; zero means DefaultMaxQueueBytes.
 	MaxQueueBytes int
 	// MaxTotalBytes bounds what waits for all connections; zero means DefaultMaxTotalBytes.
@@ -147,7 +149,7 @@ func (s *Server) Open(svc *service.Loaded) error {
 		return nil
 	}
 	s.log.Debugf("Initializing IPC on %s [%d]", svc.Short, svc.ID)
-	l, err := s.listenQB(svc.Short)
+	l, err := s.listenQB(s.cfg.SocketPrefix + svc.Short)
 	if err != nil {
 		s.log.Errorf("Can't initialize IPC")
 		return err

@@ -101,6 +101,9 @@ type Env struct {
 	// Exit ends the process, or the simulated node, with this status. A graceful stop ends there too.
 	Exit func(status int)
 
+	// SocketPrefix, optional, starts the names of the IPC sockets, so that several nodes can share a process. Turns may then
+	// be a simulated loop that the goroutine of Loop drives.
+	SocketPrefix string
 	// Endpoints, optional, is the server of clients of a node without Loop.
 	Endpoints Endpoints
 	// Wall, optional, tells the time of day for the record of missed schedules; time.Now if nil.
@@ -280,7 +283,7 @@ func (n *Node) newRouter() {
 	if n.env.Loop != nil {
 		n.ipc = ipcserver.New(ipcserver.Config{
 			Loop: n.env.Loop, Router: n.router, DB: n.db, Log: n.env.Logs.Logger("QB"),
-			Sockets: n.config.System.IPCType == "socket", Pass: n.env.Pass,
+			Sockets: n.config.System.IPCType == "socket", SocketPrefix: n.env.SocketPrefix, Pass: n.env.Pass,
 			OnConn: func(added bool, prefix string) { n.stats.KeysChanged(prefix, added) },
 		})
 	}
@@ -330,14 +333,14 @@ func (n *Node) Start() error {
 	if err := n.watchKeys(); err != nil {
 		return fmt.Errorf("watching the configuration map: %w", err)
 	}
-	if n.ipc != nil {
+	if n.ipc != nil && n.env.SocketPrefix == "" { // otherwise, files with this process ID may be in use
 		n.removeStale()
 	}
 	if err := n.loadEngines(); err != nil {
 		return err
 	}
 	if n.ipc != nil {
-		if err := n.ipc.OpenCoroipc(coroipc.SocketName); err != nil {
+		if err := n.ipc.OpenCoroipc(n.env.SocketPrefix + coroipc.SocketName); err != nil {
 			n.log.Warningf("Cannot accept corosync 1.x clients: %v", err)
 		}
 	}

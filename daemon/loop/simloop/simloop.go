@@ -113,6 +113,14 @@ func (w *World) RunUntil(limit time.Duration, done func() bool) bool {
 	return true
 }
 
+// NextAt returns the time of the next event, or clock.Never.
+func (w *World) NextAt() clock.Instant {
+	if len(w.events) == 0 {
+		return clock.Never
+	}
+	return w.events[0].at
+}
+
 // Pending returns the number of events that are waiting.
 func (w *World) Pending() int { return len(w.events) }
 

@@ -94,12 +94,17 @@ func (s *clients) acceptOne(line int) error {
 	if err != nil || len(fds) != 1 {
 		return nil
 	}
-	if c := s.enter(hello[:n], fds[0]); c != nil && s.native != nil {
+	s.admit(hello[:n], fds[0])
+	return nil
+}
+
+// admit takes over a client and its descriptor.
+func (s *clients) admit(hello []byte, fd int) {
+	if c := s.enter(hello, fd); c != nil && s.native != nil {
 		who := c.conn.Credentials()
 		s.native.Connect(c.id, who.UID, int(who.PID))
 		s.connected(c.id, true)
 	}
-	return nil
 }
 
 func (s *clients) enter(hello []byte, fd int) *client {
