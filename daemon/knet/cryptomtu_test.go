@@ -103,3 +103,22 @@ func TestLargeProbeAfterCryptoChange(t *testing.T) {
 		t.Errorf("answered: %v; log: %q", answered, a.log)
 	}
 }
+
+// An incident can begin at any moment of the search that follows a black hole, and its probes must show that cause.
+func TestLargeProbeDuringSearch(t *testing.T) {
+	w := newWorld(t, 2, 1, nil)
+	w.RunFor(5 * time.Second)
+	a := w.nodes[0]
+	w.limitPaths(1200)
+	a.Send(all(strings.Repeat("x", 5000)))
+	replies := map[bool]int{}
+	a.OnProbeReply(func(_ NodeID, _ uint8, large bool) { replies[large]++ })
+	for id := range uint8(100) {
+		a.Probe(2, id, false)
+		a.Probe(2, id, true)
+		w.RunFor(100 * time.Millisecond)
+	}
+	if replies[false] != 100 || replies[true] != 0 || a.Evidence(2).NarrowedAt == 0 {
+		t.Errorf("%d small and %d large probes were answered; evidence: %+v", replies[false], replies[true], a.Evidence(2))
+	}
+}

@@ -74,7 +74,8 @@ func (h *Handle) Probe(to NodeID, id uint8, large bool) {
 		}
 		length, field := packet.ProbeLen, uint16(id)
 		if large {
-			length, field = l.mtu.ProbeLength(), field|largeProbe
+			// A search falls back to a safe size seconds before it finishes, and that would hide a black hole.
+			length, field = max(l.mtu.ProbeLength(), l.settledLength), field|largeProbe
 			if at := n.evidence.NarrowedAt; at != 0 && h.env.Turns.Now().Sub(at) < formerMTULife {
 				length = max(length, l.formerLength)
 			}
