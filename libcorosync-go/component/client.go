@@ -379,3 +379,13 @@ func (c *Conn) Wait(ctx context.Context) error {
 		return nil
 	}
 }
+
+// Done is closed when the connection has ended.
+func (c *Conn) Done() <-chan struct{} { return c.life.Done() }
+
+// Err returns why the connection has ended, or nil.
+func (c *Conn) Err() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.err
+}

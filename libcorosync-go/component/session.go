@@ -154,6 +154,10 @@ func (c *session) requests(in *bufio.Reader) error {
 				s.machine.Proceed()
 			}
 			s.mu.Unlock()
+		case kindRead:
+			if err := c.read(number, body); err != nil {
+				return err
+			}
 		case kindAsk:
 			response, err := s.ask(body)
 			c.respond(k, number, response, err)

@@ -30,6 +30,7 @@ const (
 	kindMoved    // another process has the service now: connect again. Number: 1 if kindReleased will follow
 	kindForce    // and its empty answer
 	kindReleased // the old process has sent all events up to the adoption
+	kindRead     // and its answer
 )
 
 // protocol is the body of the first frame.

@@ -135,6 +135,7 @@ type Machine struct {
 	placement
 	voting voting
 	recent recent
+	reads  barrier
 
 	observer observer
 }
@@ -375,6 +376,8 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 			m.quorate = true
 			m.goOn(place)
 		}
+	case kindBarrier:
+		m.deliverBarrier(from, place, r.u64())
 	case kindChange, kindGone, kindAdopt:
 		if !m.deliverEvent(k, from, place, &r) {
 			return errMessage
@@ -455,6 +458,7 @@ func (m *Machine) proceed() {
 		for n := m.ready(); n > 0; n = m.ready() {
 			m.apply(n)
 		}
+		m.serveReads()
 		m.busy = false
 		return
 	}

@@ -34,6 +34,9 @@ const (
 	kindSuffix // 1 for the last one, or 2 if an image follows it; bytes of the events that receivers have missed
 )
 
+// kindBarrier has a number, and concerns only its sender; see barrier. It is valid under each protocol.
+const kindBarrier kind = 0x40
+
 // isEvent reports a kind of message that has a place in the history.
 func (k kind) isEvent() bool { return k == kindChange || k == kindGone || k == kindAdopt }
 
