@@ -33,8 +33,8 @@ const Directory = "/usr/lib/corosync/components"
 // pluginDirectory is where corosync 1.x had its plug-ins.
 const pluginDirectory = "/usr/libexec/lcrso"
 
-// native are services of 1.x that [runner] has in itself. A plug-in of the same name runs if its file is named.
-var native = []string{"corosync_evs", "openais_clm", "openais_ckpt", "openais_evt", "openais_lck", "openais_msg", "openais_tmr", "openais_amf"}
+// native are services that [runner] has in itself. A plug-in of the same name runs if its file is named.
+var native = []string{"corosync_evs", "openais_clm", "openais_ckpt", "openais_evt", "openais_lck", "openais_msg", "openais_tmr", "openais_amf", ipcmsg.KVService}
 
 // Times of a process.
 const (
@@ -117,7 +117,7 @@ func New(cfg Config) (*Supervisor, error) {
 	}
 	s := &Supervisor{cfg: cfg}
 	_, err := cfg.DB.Track(KeyCommand, icmap.EventAny, func(icmap.Event, string, icmap.Value, icmap.Value) { s.command() })
-	return s, errors.Join(err, cfg.DB.SetString(KeyCommand, "no"))
+	return s, errors.Join(err, s.followKV(), cfg.DB.SetString(KeyCommand, "no"))
 }
 
 // Start runs what the configuration names.

@@ -16,6 +16,11 @@ var ephemeralServices = []string{"openais_amf", "openais_clm", "openais_lck", "o
 // setDurable validates the durable option of a service section, and stores it as service.NAME.durable.
 func (l *loader) setDurable(name, durable *item) {
 	switch {
+	case name != nil && name.value == ipcmsg.KVService:
+		if durable != nil && durable.value != "yes" {
+			l.fail(durable.line, "service %s is always durable", name.value)
+		}
+		l.set(name.line, "service."+name.value+".durable", text("yes"))
 	case durable == nil:
 	case durable.value != "yes" && durable.value != "no":
 		l.fail(durable.line, "service.durable is %q, but must be yes or no", braceconf.Excerpt(durable.value))

@@ -10,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/lcr/internal/plugin"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 )
 
 // Main runs the command. It exits the process after an error.
@@ -18,13 +19,20 @@ func Main() {
 		fmt.Print(help)
 		return
 	}
-	set, err := plugin.FromEnvironment(os.Args[1:])
-	if err == nil {
-		err = plugin.Run(component.Signals(), set)
-	}
-	if err != nil {
+	if err := run(os.Args[1:]); err != nil {
 		hostio.ReportError(err)
 		fmt.Fprintln(os.Stderr, "corosync-plugin:", err)
 		os.Exit(1)
 	}
+}
+
+func run(args []string) error {
+	if slices.Equal(args, []string{kv.Name}) || len(args) == 0 && os.Getenv("COROSYNC_COMPONENT") == kv.Name {
+		return kv.NewServer().Run(component.Signals())
+	}
+	set, err := plugin.FromEnvironment(args)
+	if err != nil {
+		return err
+	}
+	return plugin.Run(component.Signals(), set)
 }

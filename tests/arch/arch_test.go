@@ -48,7 +48,7 @@ var layers = []struct {
 	{paths: []string{"libcorosync-go/replica"}, among: true},
 	{paths: []string{"libcorosync-go/internal/store"}, among: true},
 	{paths: []string{"libcorosync-go/component"}, among: true},
-	{paths: []string{"libcorosync-go/fence", "libcorosync-go/election", "lcr/fencecore"}},
+	{paths: []string{"libcorosync-go/fence", "libcorosync-go/election", "libcorosync-go/kv", "lcr/fencecore"}},
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/lockjob", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
@@ -115,7 +115,7 @@ var pure = []string{
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"daemon/totem/internal/sequencer", "daemon/totem/internal/route",
 	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/incarnation",
-	"tests/history", "tests/internal/faults", "daemon/lab/fault", "lcr/fencecore",
+	"tests/history", "tests/internal/faults", "daemon/lab/fault", "lcr/fencecore", "libcorosync-go/component/hostio/kvstore",
 }
 
 var impure = []string{"os", "net", "syscall", "sync", "sync/atomic", "context", "log", "os/exec", "io/ioutil", "crypto/rand", "golang.org/x/sys/unix"}

@@ -1,0 +1,17 @@
+package kv
+
+import (
+	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/kvstore"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// Name is that of the service in corosync.conf and in the tools.
+const Name = ipcmsg.KVService
+
+// NewServer returns one replica of the service. The daemon runs it in corosync-plugin(8), so clients do not need it.
+func NewServer() *component.Server {
+	server := &component.Server{Name: Name, Version: "1", Durable: true}
+	server.Service = kvstore.New(func(watcher component.Client) { server.Tell(watcher, nil) })
+	return server
+}
