@@ -29,6 +29,10 @@
 // While a node is the only one in its ring, and has one member, nobody else has a say in the order. So it makes changes without a
 // message ([Machine.Alone]).
 //
+// # Backups
+//
+// [Machine.Export] returns one. [Machine.Pause], [Machine.Import] and [Machine.Imported] restore it on all members.
+//
 // # Earlier protocols
 //
 // The above is protocol 3. Release 1bd4f04 and a member without a [Store] speak protocol 2, and a round with such a member

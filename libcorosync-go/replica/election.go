@@ -109,7 +109,7 @@ func (e *election) chooseEphemeral(id uint64) plan {
 }
 
 // furthest returns a member with the latest history. Copies of one session differ only after its last committed change. A
-// live one has that change, and otherwise the longest is the most likely to.
+// live one has that change, and otherwise the longest is the most likely to. Among live ones, a restored backup wins.
 func (e *election) furthest() *report {
 	live := make(map[Stamp]int)
 	for _, r := range e.reports {
@@ -119,6 +119,9 @@ func (e *election) furthest() *report {
 	}
 	rank := func(r *report) []uint64 {
 		peers := uint64(flagIf(r.live(), reportFlags(live[r.stamp])))
+		if r.is(flagImporting) && r.live() {
+			peers = uint64(len(e.reports))
+		}
 		return []uint64{r.copy.number, peers, r.copy.placed.Events, uint64(flagIf(!r.is(flagForeign), 1)), r.stamp.Events, r.stamp.Digest}
 	}
 	return slices.MaxFunc(e.reports, func(a, b *report) int { return slices.Compare(rank(a), rank(b)) })

@@ -471,8 +471,11 @@ func (m *Machine) proceed() {
 // ready counts the events at the front that may be applied.
 func (m *Machine) ready() int {
 	index, ok := m.committed()
-	if !ok {
+	if !ok || m.pause.imported {
 		return 0
+	}
+	if m.pause.versions != nil {
+		index = min(index, m.pause.index)
 	}
 	for i := range m.held {
 		if m.held[i].place > m.safe || i >= m.old && m.held[i].index > index {
@@ -520,16 +523,16 @@ func (m *Machine) forget(n int) {
 func (m *Machine) one(e *entry) {
 	switch {
 	case e.kind == kindChange:
-		if m.clients[e.client], m.tipAt = e.by, m.applied.Events; m.active {
-			m.tip = m.plan.session.ID
-		} else if m.replaying != 0 {
-			m.tip = m.replaying
-		}
+		m.clients[e.client] = e.by
+		m.advanceTip()
 		answer := m.state.Change(e.client, e.change)
 		if e.by == m.self {
 			m.served = true
 			m.host.Answer(e.client, e.number, answer)
 		}
+	case e.isMarker():
+		m.lastImport = e.client.Number
+		m.advanceTip()
 	case e.kind == kindAdopt:
 		if _, ok := m.clients[e.client]; ok {
 			m.clients[e.client] = e.by
@@ -548,6 +551,15 @@ func (m *Machine) one(e *entry) {
 				m.state.Gone(c)
 			}
 		}
+	}
+}
+
+// advanceTip notes an event that must not be discarded silently.
+func (m *Machine) advanceTip() {
+	if m.tipAt = m.applied.Events; m.active {
+		m.tip = m.plan.session.ID
+	} else if m.replaying != 0 {
+		m.tip = m.replaying
 	}
 }
 

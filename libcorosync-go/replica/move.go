@@ -78,7 +78,7 @@ func (m *Machine) reliedOn() bool {
 func (m *Machine) abandon() {
 	lost := m.reliedOn()
 	m.forget(m.old)
-	if m.served = false; lost {
+	if m.served, m.lastImport = false, 0; lost {
 		m.host.Lost()
 	}
 }

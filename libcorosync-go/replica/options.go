@@ -26,6 +26,8 @@ type Options struct {
 	Limits  Limits
 	// UnreadLog says that this node has a durable state on disk, although Log is nil.
 	UnreadLog bool
+	// Version is that of the service. [Machine.Pause] requires the same on all members.
+	Version string
 }
 
 // Store keeps all but the log. Its methods do not wait; the host calls [Machine.Completed] for each call, in their order.

@@ -86,7 +86,7 @@ func (m *Machine) stampAt(n int) Stamp {
 
 // place makes the delivered events part of the history, if this member has that of the primary.
 func (m *Machine) place() {
-	if m.options.Store == nil || !m.decided() || m.needs {
+	if m.options.Store == nil || !m.decided() || m.needs || m.pause.imported {
 		return
 	}
 	for m.placed < len(m.held) {

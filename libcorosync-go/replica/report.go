@@ -54,6 +54,7 @@ const (
 	// flagSurvivor: the member is alone, and the only other node has been fenced. That node cannot have continued in a ring
 	// of its own, because it would have fenced this process first, nor in a common one; see standing.consulted.
 	flagSurvivor
+	flagImporting // see Machine.importing
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

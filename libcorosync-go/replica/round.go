@@ -38,10 +38,10 @@ func (m *Machine) report() *report {
 	}
 	v := &m.voting
 	r.record, r.copy, r.applied, r.lastApplied, r.recall = v.record, m.position(), m.applied, m.lastApplied, uint64(len(m.recent.events))
-	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, r.holds, m.lastPlaced.token>>tokenBits)
+	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, m.importFloor, r.holds, m.lastPlaced.token>>tokenBits)
 	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted) |
-		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog) |
+		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog) | flagIf(m.importing(), flagImporting) |
 		flagIf(m.consulted && m.gated == m.ring && len(m.ringNodes) == 1 && len(m.configured) == 2, flagSurvivor)
 	if m.recovered && r.identity() == 0 { // only the lineage relates a copy without an identity to the others
 		r.recent = m.lineage

@@ -50,6 +50,9 @@ type standing struct {
 
 	applying *entry
 	token    uint64
+
+	importFloor uint64 // what the number of a session must exceed for Pause, or 0
+	lastImport  uint64 // token of the last restore that this member has seen committed
 }
 
 // session is what a member knows of the present round and of the session that follows. Each round resets it.
@@ -77,6 +80,8 @@ type session struct {
 	confirmed map[Member]uint64
 	outgoing  []outflow
 	incoming  []io.Reader
+
+	pause pause
 }
 
 // Nodes tells the nodes of the ring, before Formed, and those of the configuration, whenever they change. configured is
@@ -244,6 +249,10 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 	case kindRetry:
 		if current {
 			m.regroup()
+		}
+	case kindPause, kindPaused:
+		if current && m.active {
+			m.deliverPause(k, from, in.b)
 		}
 	case kindRetire:
 		if m.retiring[from] = true; len(in.b) > 0 && in.u64() == 1 {

@@ -32,6 +32,8 @@ const (
 	kindAgree  // kindAccept for a plan of protocol 3
 	kindSkip   // members whose reports the round does not wait for
 	kindSuffix // 1 for the last one, or 2 if an image follows it; bytes of the events that receivers have missed
+	kindPause  // no later event is applied in this session
+	kindPaused // the response: the version of the service, as text
 )
 
 // kindBarrier has a number, and concerns only its sender; see barrier. It is valid under each protocol.

@@ -53,6 +53,7 @@ type Config struct {
 	Log               replica.Log
 	Limits            replica.Limits
 	UnreadLog         bool
+	Version           string
 }
 
 // Settings are those that a reload can change.
