@@ -65,9 +65,15 @@ func (c *Conn) Force(ctx context.Context) error {
 	return err
 }
 
+// privileged reports whether a client is root or the service's own user.
+func privileged(conn *net.UnixConn) bool {
+	peer, err := sock.Peer(conn)
+	return err == nil && (peer.Uid == 0 || int(peer.Uid) == os.Geteuid())
+}
+
 // force overrides the rule, and returns when the wait is over.
 func (s *Server) force(conn *net.UnixConn) error {
-	if peer, err := sock.Peer(conn); err != nil || peer.Uid != 0 && int(peer.Uid) != os.Geteuid() {
+	if !privileged(conn) {
 		return ErrAccess
 	}
 	s.mu.Lock()

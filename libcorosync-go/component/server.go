@@ -414,7 +414,9 @@ func (h host) Answer(c Client, number uint64, answer []byte) {
 func (h host) Lost() {
 	h.commits = commitTimer{}
 	for _, c := range h.sessions {
-		c.end()
+		if !c.stateless || h.stopped {
+			c.end()
+		}
 	}
 	for _, c := range slices.Collect(maps.Values(h.locals)) {
 		c.lost()

@@ -28,6 +28,8 @@ type session struct {
 	server *Server
 	conn   *net.UnixConn
 	number uint64
+	// stateless says that it only transfers a backup, and so outlives the history. The server's mutex guards it.
+	stateless bool
 
 	mu      sync.Mutex // guards the next ones
 	wake    sync.Cond
@@ -130,6 +132,8 @@ func (s *Server) enter(c *session) error {
 // requests handles requests until the client sends no more.
 func (c *session) requests(in *bufio.Reader) error {
 	s := c.server
+	var backup transfer
+	defer backup.close()
 	for {
 		k, number, body, err := readFrame(in)
 		if err != nil {
@@ -148,7 +152,7 @@ func (c *session) requests(in *bufio.Reader) error {
 				c.finish(number)
 				c.write(frame(kindRefused, number, refusal(err)))
 			} else {
-				c.changed = true
+				c.changed, c.stateless = true, false
 				s.commits.proposed(c.number, number)
 				s.machine.Propose(c.number, number, body)
 				s.machine.Proceed()
@@ -163,6 +167,9 @@ func (c *session) requests(in *bufio.Reader) error {
 			c.respond(k, number, response, err)
 		case kindForce:
 			c.respond(k, number, nil, s.force(c.conn))
+		case kindEstimate, kindSave, kindDownload, kindUpload, kindRestore:
+			response, err := c.backupRequest(&backup, k, body)
+			c.respond(k, number, response, err)
 		case kindStatus:
 			c.write(frame(kindStatus, number, []byte(s.status())))
 		default:

@@ -29,6 +29,9 @@ type storage struct {
 	dir      *store.Dir    // nil if there is none
 	previous chan struct{} // closed when the last call of replica.Store has completed
 	writers  sync.WaitGroup
+
+	cluster   string     // its name, for backups
+	restoring sync.Mutex // held for a whole restore
 }
 
 // open creates the core, and recovers a durable state. It runs before the member joins.
@@ -45,6 +48,7 @@ func (s *Server) open(ctx context.Context, c *settings, free bool) error {
 	if err != nil {
 		return err
 	}
+	st.cluster, config.Version = config.Cluster, s.Version
 	if s.durable {
 		config.Log = st
 	} else if st.dir != nil && st.dir.HasLog() {

@@ -31,6 +31,13 @@ const (
 	kindForce    // and its empty answer
 	kindReleased // the old process has sent all events up to the adoption
 	kindRead     // and its answer
+
+	// Backups. Each has a response of its own kind.
+	kindEstimate // precedes the others. Response: the size, as a varint
+	kindSave     // takes a snapshot
+	kindDownload // response: the next part, or nothing at the end
+	kindUpload   // a part
+	kindRestore  // event: path of the previous state. Response: the token, and a cause if the result is not known
 )
 
 // protocol is the body of the first frame.

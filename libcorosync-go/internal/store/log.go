@@ -230,7 +230,7 @@ func (l *Log) remember(f frame) {
 func (l *Log) begin() error {
 	now := time.Now()
 	if now.Sub(l.checked) > spaceInterval {
-		if err := errors.Join(checkSpace(l.path), checkFile(l.file, l.size), checkFile(l.journal.file, journalSize)); err != nil {
+		if err := errors.Join(checkSpace(l.path, reserve), checkFile(l.file, l.size), checkFile(l.journal.file, journalSize)); err != nil {
 			return err
 		}
 		l.checked = now
@@ -330,7 +330,7 @@ func (l *Log) transact(queue []operation, recency [2]uint64) error {
 	return err
 }
 
-func checkSpace(path string) error {
+func checkSpace(path string, reserve uint64) error {
 	var fs unix.Statfs_t
 	if unix.Statfs(path, &fs) == nil && fs.Blocks > 0 && fs.Bavail*uint64(fs.Bsize) < reserve {
 		return fmt.Errorf("less than %d MB are free: %w", reserve>>20, unix.ENOSPC)

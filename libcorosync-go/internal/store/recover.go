@@ -30,7 +30,7 @@ type Target interface {
 // OpenLog locks the latest file that no other process has, and loads it into target. If a file is damaged or missing, it
 // sets Damaged in the voting record, and the target may get only a prefix of the history. Call [Log.Run] next.
 func (d *Dir) OpenLog(target Target) (*Log, error) {
-	if err := checkSpace(d.path); err != nil { // otherwise each restart would cost the other nodes a transfer
+	if err := checkSpace(d.path, reserve); err != nil { // otherwise each restart would cost the other nodes a transfer
 		return nil, fmt.Errorf("%s: %w", d.path, err)
 	}
 	d.logFailed.Store(false)
