@@ -48,6 +48,8 @@ func (s *session) complete(ctx context.Context, app *cli.App, words []string) (c
 		for _, f := range append(line.command.Flags, cli.HelpFlag) {
 			candidates = append(candidates, "--"+f.Names()[0])
 		}
+	case strings.HasPrefix(line.command.ArgsUsage, "SERVICE") && len(line.operands) == 0:
+		candidates = serviceNames(ctx)
 	default:
 		candidates = s.operandCandidates(ctx, line.command)
 	}

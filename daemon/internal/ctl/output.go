@@ -86,6 +86,7 @@ type report struct {
 	Address  string          `json:"address,omitempty"`
 	Expires  time.Time       `json:"expires,omitzero"`
 	Lock     *lockReport     `json:"lock,omitempty"`
+	Snapshot *snapshotReport `json:"snapshot,omitempty"`
 }
 
 // output prints text as a command proceeds, or collects it for one JSON document.
