@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/libcorosync-go/election"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
 	"github.com/corosync-go/corosync/tests/release"
@@ -133,6 +134,7 @@ func TestJobSurvivesReplacement(t *testing.T) {
 		c.prints(c.Node(1).Spawn(fmt.Sprint("observer", i), candidate), "1 first")
 		if program == withoutLeases {
 			c.fails(66, "without leases", "b", "true")
+			c.prints(c.Node(2).Spawn("refused", candidate, "second", "vacant"), election.ErrNoLeases.Error())
 			c.exits(c.spawn(1, "--force", "b", "true"), 0)
 		}
 	}

@@ -1,4 +1,4 @@
-// Candidate campaigns with its argument as the value. Without one, it observes.
+// Candidate campaigns with its argument as the value. Without one, it observes. A second one names the election.
 package main
 
 import (
@@ -12,7 +12,11 @@ import (
 
 func main() {
 	ctx := context.Background()
-	e, err := election.New("test")
+	name := "test"
+	if len(os.Args) > 2 {
+		name = os.Args[2]
+	}
+	e, err := election.New(name)
 	if err != nil {
 		log.Fatal(err)
 	}
