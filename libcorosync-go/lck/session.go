@@ -3,6 +3,8 @@ package lck
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"slices"
 	"sync"
 
@@ -81,6 +83,9 @@ func connect(ctx context.Context) (*session, error) {
 	}}})
 	if err != nil {
 		c.Close()
+		if errors.Is(err, fs.ErrNotExist) { // the daemon has removed the shared memory during the handshake
+			err = fmt.Errorf("%w: %w", ErrLost, err)
+		}
 		return nil, err
 	}
 	s.lease = lease.Watch(c, ais.New(reqLimit, 24).Uint64(16, limitLease))
