@@ -9,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cfg"
 	"github.com/corosync-go/corosync/libcorosync-go/clm"
 	"github.com/corosync-go/corosync/libcorosync-go/cpg"
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 	"github.com/corosync-go/corosync/libcorosync-go/lck"
 	"github.com/corosync-go/corosync/libcorosync-go/msg"
 	"github.com/corosync-go/corosync/libcorosync-go/quorum"
@@ -50,6 +51,32 @@ func TestMulticast(t *testing.T) {
 	if err := receiver.Run(ctx); sender != 5 || size != 2<<20 {
 		t.Errorf("%d bytes from node %d, %v", size, sender, err)
 	}
+}
+
+func TestKeyValueService(t *testing.T) {
+	t.Parallel()
+	c := clustertest.New(t, clustertest.Options{Services: []string{kv.Name}})
+	dial := func(id int) *kv.Client {
+		client, err := kv.Dial(c.Node(id).Context())
+		expect(t, err, nil)
+		t.Cleanup(func() { _ = client.Close() })
+		return client
+	}
+	ctx := c.Node(1).Context()
+	_, err := dial(1).Put(ctx, "colour", []byte("blue"))
+	expect(t, err, nil)
+	c.Node(1).Crash()
+	c.Node(2).Crash()
+	c.Node(3).Restart()
+	c.Node(2).Restart()
+	c.Wait()
+	client := dial(2)
+	if entry, err := client.Get(ctx, "colour"); err != nil || string(entry.Value) != "blue" {
+		t.Errorf("%+v, %v", entry, err)
+	}
+	session, err := client.NewSession(ctx) // connects to node 2, although ctx is that of node 1
+	expect(t, err, nil)
+	expect(t, session.Close(), nil)
 }
 
 func TestLoss(t *testing.T) {

@@ -17,8 +17,6 @@ import (
 const (
 	defaultNodes, maxNodes = 3, 32
 	defaultToken           = 200 * time.Millisecond
-	// hangTimeout bounds each wait.
-	hangTimeout = time.Minute
 )
 
 // Options describe a cluster. The zero value means three nodes without services.

@@ -2,6 +2,7 @@ package clustertest_test
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -32,11 +33,16 @@ func TestMain(m *testing.M) {
 func descriptors() (targets []string) {
 	links, _ := filepath.Glob("/proc/self/fd/*")
 	for _, link := range links {
-		if target, err := os.Readlink(link); err == nil {
+		if target, err := os.Readlink(link); err == nil && !isProfile(target) {
 			targets = append(targets, target)
 		}
 	}
 	return targets
+}
+
+// isProfile recognizes the file that package testing leaves open.
+func isProfile(path string) bool {
+	return filepath.Base(path) == filepath.Base(flag.Lookup("test.cpuprofile").Value.String())
 }
 
 func leaks(before []string) error {

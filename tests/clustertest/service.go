@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 	"weak"
 
 	"github.com/corosync-go/corosync/lcr/pluginhost"
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 )
 
 // service is one run of a service on a node.
@@ -23,6 +23,10 @@ type service struct {
 
 func (c *Cluster) newServices() (list []*service, err error) {
 	for _, name := range c.options.Services {
+		if name == kv.Name {
+			list = append(list, &service{name: name, run: kv.NewServer().Run})
+			continue
+		}
 		saf, err := pluginhost.Embed(name)
 		if err != nil {
 			return nil, err
@@ -32,7 +36,7 @@ func (c *Cluster) newServices() (list []*service, err error) {
 	for i, newServer := range c.options.Servers {
 		s := newServer()
 		if s == nil || s.Name == "" || s.Service == nil || slices.Contains(c.servers, weak.Make(s)) {
-			return nil, fmt.Errorf("Servers[%d] must return a new server, with a Name and a Service, at each call", i)
+			return nil, fmt.Errorf("the function Servers[%d] must return a new server, with a Name and a Service, at each call", i)
 		}
 		c.servers = append(c.servers, weak.Make(s))
 		list = append(list, &service{name: s.Name, run: s.Run})
@@ -63,12 +67,14 @@ func (n *Node) startServices() {
 // reapServices waits for the services of a daemon that has ended, and returns their failures.
 func (n *Node) reapServices() (err error) {
 	for _, s := range n.services {
+		hung, cancel := n.cluster.world.withHangTimeout(context.Background())
 		select {
 		case <-s.exited:
 			err = errors.Join(err, s.failure)
-		case <-time.After(hangTimeout):
+		case <-hung.Done():
 			err = errors.Join(err, fmt.Errorf("node %d: service %s does not exit; one of its methods may be blocked", n.id, s.name))
 		}
+		cancel()
 	}
 	n.services = nil
 	return err

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
-	"github.com/corosync-go/corosync/tests/await"
 )
+
+const pollInterval = 20 * time.Millisecond
 
 // Wait returns when the running nodes of each partition have formed a ring, and their services are ready or know that
 // they have no quorum. It does not wait for leases to expire. It fails the test if a service has exited, or after a minute.
@@ -30,22 +32,23 @@ func (c *Cluster) Wait() {
 // await polls until check accepts all running nodes.
 func (c *Cluster) await(check func(*Node) error) {
 	c.t.Helper()
-	var failure error
-	c.must(await.Poll(hangTimeout, func() error {
-		if failure = c.takeFailure(); failure != nil {
-			return nil
-		}
+	hung, cancel := c.world.withHangTimeout(context.Background())
+	defer cancel()
+	for {
+		c.must(c.takeFailure())
+		var err error
 		for _, n := range c.nodes {
-			if n.daemon.down.Load() {
-				continue
-			}
-			if err := check(n); err != nil {
-				return fmt.Errorf("node %d: %w", n.id, err)
+			if err == nil && !n.daemon.down.Load() {
+				if err = check(n); err != nil && hung.Err() != nil {
+					c.t.Fatalf("clustertest: node %d is not ready after %v: %v", n.id, hangTimeout, err)
+				}
 			}
 		}
-		return nil
-	}))
-	c.must(failure)
+		if err == nil {
+			return
+		}
+		time.Sleep(pollInterval)
+	}
 }
 
 // takeFailure returns the failure of a service that has not been reported yet, or nil.
@@ -87,7 +90,7 @@ func (c *Cluster) checkRing(n *Node) (err error) {
 }
 
 func (c *Cluster) checkService(n *Node, s *service) error {
-	ctx, cancel := context.WithTimeout(n.ctx, hangTimeout)
+	ctx, cancel := c.world.withHangTimeout(n.ctx)
 	defer cancel()
 	conn, err := component.Dial(ctx, s.name, component.Options{})
 	if err != nil {

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"context"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -13,6 +14,8 @@ const (
 	maxSleep = 10 * time.Millisecond
 	// maxStep bounds the virtual time between two polls of the clients. The rest of a longer stall is skipped.
 	maxStep = 100 * time.Millisecond
+	// hangTimeout bounds each wait.
+	hangTimeout = time.Minute
 )
 
 // world paces a simulation by a real event loop, which also serves the IPC of all daemons. One goroutine owns both.
@@ -62,6 +65,13 @@ func (w *world) do(f func()) {
 		panic("clustertest: the cluster is used after the end of its test")
 	}
 	<-done
+}
+
+// withHangTimeout counts virtual time, so the timeout grows on a starved machine.
+func (w *world) withHangTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	w.do(func() { w.sim.Do(hangTimeout, cancel) })
+	return ctx, cancel
 }
 
 func (w *world) close() {
