@@ -39,6 +39,8 @@ func runHelper() {
 		err = flood()
 	case len(os.Args) == 3 && os.Args[1] == componentCommand:
 		err = runComponent(os.Args[2])
+	case len(os.Args) == 4 && os.Args[1] == sectionsCommand:
+		err = useSections(os.Args[2], os.Args[3])
 	default:
 		return
 	}
