@@ -90,16 +90,12 @@ func (s *Server) await(timeout time.Duration, step func() error) error {
 	return ErrLost
 }
 
-// save returns a backup with all changes that have been ordered so far. The adoption of an unknown client is a barrier that
-// the service does not see.
+// save returns a backup with all changes that any member has acknowledged so far.
 func (s *Server) save() (io.Reader, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	passed := false
-	barrier := &Local{Answer: func(uint64, []byte) { passed = true }}
-	barrier.Lost = func() { s.machine.Adopt(barrier.number) }
-	s.Adopt(barrier, max(random(), 1))
-	defer barrier.Part()
+	s.machine.Read(func() { passed = true })
 	err := s.await(agreementTimeout, func() error {
 		if passed && s.machine.Serving() {
 			return nil
