@@ -16,6 +16,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/ckpt"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 	"github.com/corosync-go/corosync/tests/clustertest"
 )
 
@@ -306,6 +307,34 @@ func TestSnapshotRestoreUnderOpenCheckpoint(t *testing.T) {
 		if err = errors.Join(before, after, err, checkpoint.Write(ctx, "s", nil), client.Close()); err != nil || string(got) != "saved" {
 			t.Errorf("node %d reads %q: %v", id, got, err)
 		}
+	}
+}
+
+func TestSnapshotIntoAnotherCluster(t *testing.T) {
+	t.Parallel()
+	file := t.TempDir() + "/backup"
+	start := func(nodes int) (notesCluster, *kv.Client) {
+		c := notesCluster{clustertest.New(t, clustertest.Options{Nodes: nodes, Services: []string{"corosync_kv"}}), t, file}
+		client, err := kv.Dial(c.Node(nodes).Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = client.Close() })
+		return c, client
+	}
+	source, client := start(1)
+	_, before := client.Put(t.Context(), "k", []byte("saved"))
+	source.snapshot(exitOK, "", "save", "corosync_kv", file)
+	last, after := client.Put(t.Context(), "k", []byte("later"))
+	target, client := start(2)
+	target.snapshot(exitOK, "", "restore", "corosync_kv", file)
+	entry, read := client.Get(t.Context(), "k")
+	if errors.Is(read, kv.ErrLost) {
+		entry, read = client.Get(t.Context(), "k")
+	}
+	next, err := client.Put(t.Context(), "k", nil)
+	if err = errors.Join(before, after, read, err); err != nil || string(entry.Value) != "saved" || next <= last {
+		t.Errorf("value %q, revision %d after %d: %v", entry.Value, next, last, err)
 	}
 }
 
