@@ -7,8 +7,6 @@ import (
 	"os"
 	"strings"
 
-	"github.com/charmbracelet/x/term"
-
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
@@ -27,7 +25,7 @@ func (s *session) show(ctx context.Context, args []string) error {
 	}
 	s.report.Text = string(hideKey(text))
 	s.report.Revision, _ = revisionOf(text)
-	if f, ok := s.stdout.(*os.File); s.json || ok && term.IsTerminal(f.Fd()) {
+	if s.json || isTerminal(s.stdout) {
 		s.print(s.report.Text)
 	} else {
 		s.write(s.report.Text) // byte for byte, for a later apply

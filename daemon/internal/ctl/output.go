@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"time"
 	"unicode"
+
+	"github.com/charmbracelet/x/term"
 
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 )
@@ -16,6 +19,8 @@ import (
 const (
 	failed   confapi.Outcome = "failed"
 	badUsage confapi.Outcome = "usage"
+	notFound confapi.Outcome = "not-found"
+	gap      confapi.Outcome = "gap"
 )
 
 const (
@@ -26,6 +31,8 @@ const (
 	exitReverted
 	exitBusy
 	exitUncertain
+	exitNotFound
+	exitGap
 )
 
 func exitCode(outcome confapi.Outcome) int {
@@ -42,6 +49,10 @@ func exitCode(outcome confapi.Outcome) int {
 		return exitBusy
 	case confapi.Uncertain:
 		return exitUncertain
+	case notFound:
+		return exitNotFound
+	case gap:
+		return exitGap
 	}
 	return exitFailure
 }
@@ -85,6 +96,7 @@ type report struct {
 	Token    string          `json:"token,omitempty"`
 	Address  string          `json:"address,omitempty"`
 	Expires  time.Time       `json:"expires,omitzero"`
+	KV       any             `json:"kv,omitempty"` // one of the types in kvoutput.go
 	Lock     *lockReport     `json:"lock,omitempty"`
 	Snapshot *snapshotReport `json:"snapshot,omitempty"`
 }
@@ -146,6 +158,11 @@ func (o *output) flush(err error) int {
 		_, _ = fmt.Fprintln(o.stderr, "corosyncctl:", strings.ReplaceAll(printable(r.Error), "\n", "\n  "))
 	}
 	return exitCode(r.Outcome)
+}
+
+func isTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && term.IsTerminal(f.Fd())
 }
 
 // printable replaces the characters that a terminal would interpret, except for line feeds and tabs.
