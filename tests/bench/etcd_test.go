@@ -4,42 +4,57 @@ package bench
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-// TestEtcd compares durable 256-byte writes with etcd's, on three nodes that share one disk. Each side first tries several
-// placements of its clients, and is then measured with its fastest.
+// etcdRows name the modes of svcload for each side. spread puts the clients on all nodes.
+var etcdRows = []struct {
+	name, theirs, ours string
+	clients            int
+	spread             bool
+	target             float64
+}{
+	{"put, 1 client", "etcd", "put", 1, false, 1},
+	{"put, 64 clients", "etcd", "put", 64, false, 2},
+	{"put, 64 clients on all nodes", "etcd", "put", 64, true, 2},
+	{"linearizable get, 1 client", "etcd-get", "get", 1, false, 1},
+	{"linearizable get, 64 clients", "etcd-get", "get", 64, false, 2},
+	{"linearizable get, 64 clients on all nodes", "etcd-get", "get", 64, true, 2},
+	{"lock hand-over, 1 client on each node", "etcd-contend", "contend", 3, true, 1},
+	{"put until its watch event, 1 client", "etcd-watch", "watch", 1, false, 1},
+	{"checkpoint write, 1 client", "etcd", "ckpt", 1, false, 1},
+	{"checkpoint write, 64 clients", "etcd", "ckpt", 64, false, 2},
+	{"checkpoint write, 64 clients on all nodes", "etcd", "ckpt", 64, true, 2},
+}
+
+// TestEtcd compares the key-value service, locks and durable checkpoints with etcd, on three nodes that share one disk.
+// Each side first tries several placements of its clients, and is then measured with its fastest.
 func TestEtcd(t *testing.T) {
 	s := readSettings(t)
 	netns.Need(t, "etcd")
 	requireDisk(t)
 	load := netns.BuildGo(t, svcloadPackage)
-	ours := startServiceCluster(t, netns.BuildGo, true, checkpointService, kvService)
+	opt := netns.Options{Nodes: 3, TokenMS: -1, Tail: "service {\nname: openais_lck\n}\n"}
+	ours := netns.New(t, withServices(t, opt, netns.BuildGo, true, checkpointService, kv.Name))
+	startServices(ours, true, checkpointService, kv.Name)
 	etcd := startEtcd(t)
 	etcdLeader(etcd, load) // waits for the election
 	tab := table{heads: [2]string{"etcd", "corosync-go"}, peer: "etcd " + version("etcd", "--version") + ". " + diskDescription()}
-	for _, row := range []struct {
-		name    string
-		clients int
-		spread  bool
-		target  float64
-	}{{"1", 1, false, 1}, {"64", 64, false, 2}, {"64 on all nodes", 64, true, 2}} {
-		name := "durable writes, clients: " + row.name
-		if !s.rows.MatchString(name) {
+	for _, row := range etcdRows {
+		if !s.rows.MatchString(row.name) {
 			continue
 		}
-		var forEtcd, forKV, forCkpt []placement
+		var forEtcd, forOurs []placement
 		place := func(where string, members, nodes []*netns.Node) {
-			forEtcd = append(forEtcd, etcdPlacement("etcd, "+where, members, load, false))
-			forKV = append(forKV, onNodes("kv, "+where, nodes, load, "kv"))
-			forCkpt = append(forCkpt, onNodes("ckpt, "+where, nodes, load, "ckpt"))
-			if row.clients > 1 {
-				forEtcd = append(forEtcd, etcdPlacement("etcd, shared connection "+where, members, load, true))
-				forKV = append(forKV, onNodes("kv, shared connection "+where, nodes, load, "-shared", "kv"))
+			forEtcd = append(forEtcd, etcdPlacement("etcd, "+where, members, load, row.theirs))
+			forOurs = append(forOurs, onNodes("ours, "+where, nodes, load, row.ours))
+			if row.clients > len(nodes) {
+				forEtcd = append(forEtcd, etcdPlacement("etcd, shared connection "+where, members, load, "-shared", row.theirs))
+				forOurs = append(forOurs, onNodes("ours, shared connection "+where, nodes, load, "-shared", row.ours))
 			}
 		}
 		if !row.spread {
@@ -48,9 +63,7 @@ func TestEtcd(t *testing.T) {
 		if row.clients > 1 {
 			place("on all nodes", etcd.Nodes, ours.Nodes)
 		}
-		reference := fastest(t, s, row.clients, forEtcd)
-		tab.compareRates(t, s, name+", kv", row.clients, reference, fastest(t, s, row.clients, forKV), row.target)
-		tab.compareRates(t, s, name+", ckpt", row.clients, reference, fastest(t, s, row.clients, forCkpt), row.target)
+		tab.compareRates(t, s, row.name, row.clients, fastest(t, s, row.clients, forEtcd), fastest(t, s, row.clients, forOurs), row.target)
 	}
 	tab.report(t, s)
 }
@@ -70,9 +83,9 @@ func fastest(t *testing.T, s settings, clients int, candidates []placement) (bes
 func clientURL(n *netns.Node) string { return "http://" + n.IP(0) + ":2379" }
 func peerURL(n *netns.Node) string   { return "http://" + n.IP(0) + ":2380" }
 
-func etcdPlacement(name string, nodes []*netns.Node, load string, shared bool) placement {
+func etcdPlacement(name string, nodes []*netns.Node, load string, args ...string) placement {
 	return placement{name, nodes, func(n *netns.Node) []string {
-		return []string{load, "-endpoint=" + clientURL(n), fmt.Sprint("-shared=", shared), "etcd"}
+		return append([]string{load, "-endpoint=" + clientURL(n)}, args...)
 	}}
 }
 

@@ -68,7 +68,7 @@ func measureJoin(t *testing.T, durable bool, sectionBytes, clients int) result {
 	joiner.Exec("rm", "-r", "/var/lib/corosync/services")
 	awaitService(c, checkpointService, durable, members)
 	allSections(members[0], "fill")
-	t.Logf("highest before the join: %.0f MB", peakMemory(t, members))
+	t.Logf("highest before the join: %.0f MB", peakMemory(t, checkpointService, members))
 
 	worst := longestStalls(c, members, func() {
 		start := time.Now()
@@ -76,7 +76,7 @@ func measureJoin(t *testing.T, durable bool, sectionBytes, clients int) result {
 		awaitService(c, checkpointService, durable, c.Nodes)
 		t.Logf("the join took %v", time.Since(start).Round(time.Millisecond))
 	})
-	worst["memory"] = peakMemory(t, c.Nodes)
+	worst["memory"] = peakMemory(t, checkpointService, c.Nodes)
 	allSections(joiner, "verify")
 	return worst
 }
@@ -108,10 +108,10 @@ func longestStalls(c *netns.Cluster, nodes []*netns.Node, event func()) result {
 	return worst
 }
 
-// peakMemory returns the highest VmHWM of the nodes' checkpoint services, in MB.
-func peakMemory(t *testing.T, nodes []*netns.Node) (most float64) {
+// peakMemory returns the highest VmHWM of a service on the nodes, in MB.
+func peakMemory(t *testing.T, service string, nodes []*netns.Node) (most float64) {
 	for _, n := range nodes {
-		pids := n.ServicePIDs(checkpointService)
+		pids := n.ServicePIDs(service)
 		if len(pids) != 1 {
 			t.Fatalf("%s has the service processes %v, want one", n.Name, pids)
 		}

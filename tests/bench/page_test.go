@@ -179,7 +179,7 @@ func TestPublish(t *testing.T) {
 
 // A missing section would otherwise be noticed only at the end of a measurement.
 func TestPageSections(t *testing.T) {
-	want := []string{"TestEtcd", "TestFailures", "TestIdle", "TestJoin", "TestLargeRings", "TestLibraries/C", "TestLibraries/Go",
+	want := []string{"TestEtcd", "TestFailures", "TestIdle", "TestJoin", "TestKVGrowth", "TestLargeRings", "TestLibraries/C", "TestLibraries/Go",
 		"TestLiveUpgrade", "TestProtocols", "TestReleasedServices", "TestSafeLatency", "TestSlowDisk", "TestHungDisk", "TestCatchUp",
 		"TestDelayRequests", "TestDelayThroughput", "TestDelayLoad", "TestDelayDurable", "TestDelayPacemaker", "TestDelayLocks"}
 	for _, c := range comparisons {

@@ -160,6 +160,7 @@ func releasedLoad(t *testing.T) string {
 		t.Fatal(err)
 	}
 	files, _ := filepath.Glob(dir + "/*.go") // the pattern is valid
+	files = slices.DeleteFunc(files, func(f string) bool { return filepath.Base(f) == "store.go" })
 	program := filepath.Join(t.TempDir(), "svcload")
 	cmd := exec.Command("go", append([]string{"build", "-trimpath", "-buildvcs=false", "-o", program}, files...)...)
 	cmd.Dir = release.Source(t, release.Latest)

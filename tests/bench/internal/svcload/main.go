@@ -2,10 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"time"
 )
 
@@ -27,26 +28,28 @@ func main() {
 	}
 }
 
+// loads are the modes that measure a rate.
+var loads = map[string]dialer{
+	"ckpt": checkpointWriter, "kv": kvWriter, "lock": locker, "contend": contender,
+	"etcd": etcdWriter, "etcd-get": etcdReader, "etcd-contend": etcdContender, "etcd-watch": etcdWatcher,
+}
+
+// tasks are the other modes.
+var tasks = map[string]func(context.Context) error{
+	"leader": func(context.Context) error { return reportLeader() },
+	"fill":   func(ctx context.Context) error { return forEachSection(ctx, fillSection) },
+	"verify": func(ctx context.Context) error { return forEachSection(ctx, verifySection) },
+	"stalls": stalls,
+}
+
 func run(ctx context.Context, mode string) error {
-	switch mode {
-	case "ckpt":
-		return throughput(ctx, checkpointWriter)
-	case "kv":
-		return throughput(ctx, kvWriter)
-	case "lock":
-		return throughput(ctx, locker)
-	case "etcd":
-		return throughput(ctx, etcdWriter)
-	case "leader":
-		return reportLeader()
-	case "fill":
-		return forEachSection(ctx, fillSection)
-	case "verify":
-		return forEachSection(ctx, verifySection)
-	case "stalls":
-		return stalls(ctx)
+	if dial := loads[mode]; dial != nil {
+		return throughput(ctx, dial)
 	}
-	return errors.New("usage: svcload [flags] ckpt | kv | lock | etcd | leader | fill | verify | stalls")
+	if task := tasks[mode]; task != nil {
+		return task(ctx)
+	}
+	return fmt.Errorf("usage: svcload [flags] MODE, one of %v or %v", slices.Sorted(maps.Keys(loads)), slices.Sorted(maps.Keys(tasks)))
 }
 
 // inParallel calls f once for each client, and returns the first error.

@@ -113,3 +113,7 @@ func locker(ctx context.Context, key string) (func() error, error) {
 		return lock.Unlock(ctx)
 	}, nil
 }
+
+const sharedLock = "shared"
+
+func contender(ctx context.Context, _ string) (func() error, error) { return locker(ctx, sharedLock) }
