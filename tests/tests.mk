@@ -1,7 +1,7 @@
 # The test targets; included by the Makefile. docs/testing.md describes the tiers.
 
 FUZZTIME   ?= 10s
-SIM_MODES  := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING SERVICES RACES SITES
+SIM_MODES  := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING SERVICES KV RACES SITES
 # Each step is the arguments of one make.
 LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-config sim-mutants fuzz compare 'bench PAGE=' microbench
 export SEEDS SEED FIRST LOG DURATION
@@ -80,7 +80,7 @@ fuzz: ## each fuzz target for FUZZTIME: one number and unit, as in 10s (the defa
 	  done; done; if [ -n "$$failed" ]; then echo "fuzz: failed:$$failed"; exit 1; fi
 
 sim: SEEDS := $(or $(SEEDS),2000)
-sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults; SERVICES=1: replicated services, disks, leases and fencing; RACES=1: fence races of two nodes; SITES=1: distant sites and token shortcuts)
+sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults; SERVICES=1: replicated services, disks, leases and fencing; KV=1: linearizability of the key-value service; RACES=1: fence races of two nodes; SITES=1: distant sites and token shortcuts)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -tags system -v -run 'TestSim$$' ./tests/sim
 
 sim-modes: ## SEEDS (default 5000) simulated clusters in each mode

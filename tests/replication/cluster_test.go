@@ -38,7 +38,11 @@ func daemonIn(dir string) netns.Daemon {
 
 // startWorkload runs clients on the given nodes until the test ends.
 func startWorkload(t *testing.T, c *netns.Cluster, seed uint64, nodes []int) *register.Workload {
-	w := register.Start(register.Options{Seed: seed, Nodes: nodes, Timeout: 3 * time.Second, Pause: 10 * time.Millisecond})
+	return startServiceWorkload(t, c, register.Service, seed, nodes)
+}
+
+func startServiceWorkload(t *testing.T, c *netns.Cluster, service string, seed uint64, nodes []int) *register.Workload {
+	w := register.Start(register.Options{Service: service, Seed: seed, Nodes: nodes, Timeout: 3 * time.Second, Pause: 10 * time.Millisecond})
 	t.Cleanup(w.Stop)
 	for _, id := range nodes {
 		startAgent(t, w, c.Node(id))

@@ -40,6 +40,17 @@ var choices = []faults.Choice{
 	{Kind: fault.RestartAll, Weight: 6},
 }
 
+// networkChoices degrade the network while the ring may stay intact.
+var networkChoices = []faults.Choice{
+	{Kind: fault.Isolate, Weight: 4, Max: longestFault},
+	{Kind: fault.Cut, Weight: 4, Max: longestFault},
+	{Kind: fault.Disconnect, Weight: 3, Max: longestFault},
+	{Kind: fault.InterfaceDown, Weight: 2, Max: longestFault},
+	{Kind: fault.Loss, Weight: 3, Max: longestFault},
+	{Kind: fault.Delay, Weight: 2, Max: longestFault},
+	{Kind: fault.Jitter, Weight: 2, Max: longestFault},
+}
+
 // gap returns the time until the next fault. It either hits the recovery from the previous one, or leaves time for a new ring to
 // form and to acknowledge writes, which later faults must not undo.
 func gap(r *rand.Rand) time.Duration {
@@ -58,6 +69,7 @@ type injector struct {
 	replicas []int
 	durable  bool
 	cfgtool  string
+	service  string
 }
 
 func (in *injector) checkDaemons() {
@@ -76,7 +88,7 @@ func (in *injector) possible(kind fault.Kind, n *netns.Node) bool {
 	case fault.Leave:
 		return in.mayDestroy(n) && hasStarted()
 	case fault.KillService, fault.PauseService: // a pause can destroy a copy too, through the watchdog
-		return len(n.ServicePIDs(register.Service)) > 0 && in.mayDestroy(n)
+		return len(n.ServicePIDs(in.service)) > 0 && in.mayDestroy(n)
 	case fault.Replace, fault.ReplaceService:
 		return (kind == fault.Replace || slices.Contains(in.replicas, n.ID)) && hasStarted()
 	case fault.RestartAll, fault.RestartOthers:
@@ -90,18 +102,21 @@ func (in *injector) start(f fault.Fault, r *rand.Rand) faults.Repair {
 	if !in.possible(f.Kind, n) {
 		return nil
 	}
+	if f.Kind.Shapes() {
+		f.Percent, f.Delay = 5+float64(r.IntN(30)), time.Millisecond+faults.Below(r, 50*time.Millisecond)
+	}
 	in.t.Logf("%s: %v", time.Now().UTC().Format("15:04:05.000"), f)
 	switch f.Kind {
 	case fault.KillService: // the supervisor restarts it
-		signalAll(n.ServicePIDs(register.Service), unix.SIGKILL)
+		signalAll(n.ServicePIDs(in.service), unix.SIGKILL)
 		return func() bool { return true }
 	case fault.PauseService:
-		signalAll(n.ServicePIDs(register.Service), unix.SIGSTOP)
-		return func() bool { signalAll(n.ServicePIDs(register.Service), unix.SIGCONT); return true }
+		signalAll(n.ServicePIDs(in.service), unix.SIGSTOP)
+		return func() bool { signalAll(n.ServicePIDs(in.service), unix.SIGCONT); return true }
 	case fault.Replace:
 		return in.replace(n)
 	case fault.ReplaceService:
-		return in.replace(n, register.Service)
+		return in.replace(n, in.service)
 	case fault.RestartAll:
 		return in.killExcept(nil, r)
 	case fault.RestartOthers:
@@ -140,7 +155,7 @@ func (in *injector) killExcept(survivor *netns.Node, r *rand.Rand) faults.Repair
 		if !in.Healthy(n.ID) {
 			return nil
 		}
-		ids, pids = append(ids, n.ID), append(append(pids, n.Proc().PID()), n.ServicePIDs(register.Service)...)
+		ids, pids = append(ids, n.ID), append(append(pids, n.Proc().PID()), n.ServicePIDs(in.service)...)
 	}
 	signalAll(pids, unix.SIGKILL)
 	for _, id := range ids {

@@ -44,7 +44,7 @@
 //	node, process, host, link, storage    what the supervisor and component.Server do
 //	disk, fencer, arbiter                 the disk, the power switch and the quorum device
 //	faults, tamper, blackout, admin       the faults, which a trigger can defer
-//	state, ledger, locks, expect          the workload and the checkers
+//	state, ledger, locks, kv, expect      the workload and the checkers
 //
 // # Peers of other kinds
 //

@@ -23,11 +23,12 @@ var (
 	safeMode         = seedMode{"SAFE", NewSafePlan}
 	lastingMode      = seedMode{"LASTING", NewLastingPlan}
 	serviceMode      = seedMode{"SERVICES", NewServicePlan}
+	kvMode           = seedMode{"KV", NewKVPlan}
 	raceMode         = seedMode{"RACES", NewRacePlan}
 	sitesMode        = seedMode{"SITES", NewSitesPlan}
 
 	// The Makefile lists the variables as SIM_MODES.
-	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode, raceMode, sitesMode}
+	seedModes = []seedMode{defaultMode, partialMode, guardedMode, administeredMode, replacedMode, safeMode, lastingMode, serviceMode, kvMode, raceMode, sitesMode}
 )
 
 // selectedMode returns the last mode whose variable is set.

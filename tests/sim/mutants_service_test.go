@@ -78,6 +78,7 @@ var plans = map[string]func(*Plan){
 	"leases": servicePlans(withLeases), "fenced": servicePlans(fencedPair), "durable": servicePlans(durable), "diverging": servicePlans(diverging), "forgotten": servicePlans(forgottenOption),
 	"distant":      servicePlans(distant),
 	"sites":        func(p *Plan) { *p = NewSitesPlan(p.Seed) },
+	"kv":           func(p *Plan) { *p = NewKVPlan(p.Seed) },
 	"races":        func(p *Plan) { *p = NewRacePlan(p.Seed) },
 	"administered": func(p *Plan) { *p = NewAdministeredPlan(p.Seed) },
 	"replaced":     func(p *Plan) { p.ReplaceEvery = 40 * time.Millisecond },

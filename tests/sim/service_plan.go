@@ -19,6 +19,8 @@ const (
 type ServicePlan struct {
 	// State is durable, memory or leases.
 	State string
+	// KV adds the key-value store to the state. Clients also read it, and their history must be linearizable.
+	KV bool
 	// Fencing runs the fencing service on all nodes.
 	Fencing bool
 	// Login is how long an agent takes to reach the power switch, and Switch how long a command then takes at most. Retry

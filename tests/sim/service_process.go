@@ -8,6 +8,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/loop/simloop"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/kvstore"
 	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
@@ -42,6 +43,7 @@ type process struct {
 
 	client, changes uint64
 	pending         map[uint64]clock.Instant // when each unanswered change was proposed
+	reading         map[int]bool             // keys of unanswered reads
 	confirmed       clock.Instant            // when the last answered one was
 	required        writeSet                 // acknowledged before the start
 	adopted         func()                   // called when all members know that the client has moved here
@@ -65,7 +67,7 @@ func (n *serviceNode) start(u *unit) {
 	n.nextPID++
 	p := &process{
 		s: s, node: n, unit: u, self: replica.Member{Node: uint32(n.id), Process: n.nextPID}, loop: s.world.NewNode(),
-		conf: n.read, oldRelease: n.oldRelease, required: s.ledger.current(),
+		conf: n.read, oldRelease: n.oldRelease, required: s.ledger.current(), reading: map[int]bool{},
 	}
 	p.newClient()
 	p.core = servicecore.New(p, p.config())
@@ -93,7 +95,7 @@ func (p *process) config() servicecore.Config {
 		p.openStorage(&config, &directory{}, &drive{})
 		return config
 	}
-	p.state, p.app = &recordingState{p: p}, writer{p}
+	p.state, p.app = &recordingState{p: p, store: kvstore.New(nil)}, writer{p}
 	if config.State, config.Leases = p.state, plan.State == stateLeases; config.Leases {
 		p.app = &lockClient{p: p}
 	}

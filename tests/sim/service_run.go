@@ -31,6 +31,7 @@ type services struct {
 	digests map[eventID]uint64 // of the state that each event has produced
 	ledger  ledger
 	locks   lockChecker
+	kv      kvHistory
 	// foreign is set in a run that only produces the directories of another cluster. donor is such a run.
 	foreign bool
 	donor   *services
@@ -44,6 +45,7 @@ func newServices(plan Plan, opt Options) *services {
 	c := New(plan.Seed, plan, opt)
 	s := &services{Cluster: c, plan: plan.Service, name: "sim", digests: map[eventID]uint64{}, reached: map[string]int{}}
 	c.services, s.ledger.s, s.locks.s = s, s, s
+	s.kv = kvHistory{s: s, writes: map[uint32]int{}}
 	for _, h := range c.hosts {
 		s.nodes = append(s.nodes, newServiceNode(s, h))
 	}
@@ -155,13 +157,14 @@ func (s *services) checkEnd() {
 			final = p.state.events
 		}
 		backlog, _ := p.machine.Backlog()
-		return p.machine.Serving() && backlog == 0 && p.idle() && p.state.events.digest() == final.digest()
+		return p.machine.Serving() && backlog == 0 && len(p.reading) == 0 && p.idle() && p.state.events.digest() == final.digest()
 	}
 	if !s.runUntil(recoveryBound, func() bool { return s.all(equal) }) {
 		s.violate("exact", "the replicas do not become equal and idle: %s", s.describe())
 		return
 	}
 	s.ledger.checkEnd(final)
+	s.kv.check()
 }
 
 func (s *services) describe() string {

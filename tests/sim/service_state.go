@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/kvstore"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
@@ -55,6 +57,7 @@ type recordingState struct {
 	events sequence
 	writes writeSet // those in events
 	owners [lockCount]replica.Client
+	store  *kvstore.Store // takes the requests that follow changes
 }
 
 // tokenBits is the length of what follows the session number in a fencing token.
@@ -96,9 +99,12 @@ func hashOf(values ...uint64) (h uint64) {
 	return h
 }
 
-// Change returns the change, or nil if it has no effect.
+// Change returns the change and the store's response, or nil if it has no effect.
 func (s *recordingState) Change(by replica.Client, change []byte) []byte {
-	s.record(by, change)
+	s.record(by, change[:changeSize])
+	if request := change[changeSize:]; len(request) > 0 {
+		change = slices.Concat(change[:changeSize], s.store.Change(by, request))
+	}
 	switch tag, argument := decodeChange(change); {
 	case tag == tagWrite:
 		if s.writes.has(argument) {
@@ -128,10 +134,25 @@ func (s *recordingState) release(c replica.Client) {
 
 func (s *recordingState) Save() ([]byte, error) {
 	owners, err := binary.Append(nil, binary.BigEndian, s.owners)
-	return slices.Concat(owners, s.events, noise[:s.p.s.plan.Padding]), err
+	saved := slices.Concat(owners, s.events, noise[:s.p.s.plan.Padding])
+	if !s.p.s.plan.KV || err != nil {
+		return saved, err
+	}
+	var both pack.Writer
+	store, err := s.store.Save()
+	both.Bytes(store)
+	both.Bytes(saved)
+	return both, err
 }
 
 func (s *recordingState) Load(saved []byte) error {
+	if s.p.s.plan.KV {
+		both := pack.Read(saved)
+		if err := s.store.Load(both.Bytes()); err != nil {
+			return err
+		}
+		saved = both.Bytes()
+	}
 	saved, intact := bytes.CutSuffix(saved, noise[:s.p.s.plan.Padding])
 	n, err := binary.Decode(saved, binary.BigEndian, &s.owners)
 	if err != nil || !intact || (len(saved)-n)%eventSize != 0 {
@@ -153,10 +174,11 @@ func (w writer) step() {
 	if s.foreign {
 		tag = tagForeign
 	}
+	s.kv.read(w.p)
 	for range 1 + s.rnd.IntN(s.Plan.Burst) {
 		if w.p.mayPropose(2 * s.Plan.Burst) {
 			s.ledger.lastID++
-			w.p.propose(encodeChange(tag, s.ledger.lastID))
+			w.p.propose(append(encodeChange(tag, s.ledger.lastID), s.kv.write(w.p, s.ledger.lastID)...))
 		}
 	}
 }
@@ -165,6 +187,7 @@ func (w writer) answer(answer []byte) {
 	if answer != nil {
 		_, id := decodeChange(answer)
 		w.p.s.ledger.acknowledge(w.p, id)
+		w.p.s.kv.written(id, answer[changeSize:])
 	}
 }
 

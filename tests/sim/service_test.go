@@ -14,6 +14,9 @@ import (
 // TestServices runs replicated services under faults of the network, the disks, the processes and the administration.
 func TestServices(t *testing.T) { runSeeds(t, 1, seedCount(1200), serviceMode) }
 
+// TestKV checks the key-value service with Porcupine under the same faults.
+func TestKV(t *testing.T) { runSeeds(t, 1, seedCount(400), kvMode) }
+
 // TestFenceRaces requires one winner, which serves.
 func TestFenceRaces(t *testing.T) { runSeeds(t, 1, seedCount(600), raceMode) }
 

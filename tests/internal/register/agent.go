@@ -11,9 +11,10 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ckpt"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/kv"
 )
 
-// Service is the name of the service under test.
+// Service is the name of the default service under test.
 const Service = "openais_ckpt"
 
 // Serve announces itself with an empty response, and then performs requests on this node until the input ends.
@@ -49,11 +50,15 @@ func Serve(in io.Reader, out io.Writer) error {
 type session struct {
 	client     *ckpt.Client
 	checkpoint *ckpt.Checkpoint
+	store      *kv.Client
 }
 
 func (s *session) perform(r Request) Response {
 	ctx, cancel := context.WithTimeout(context.Background(), r.Timeout)
 	defer cancel()
+	if r.Service == kv.Name {
+		return s.performKV(ctx, r)
+	}
 	if r.Kind != Status {
 		if err := s.open(ctx); err != nil {
 			return Response{Client: r.Client, Outcome: Refused, Error: err.Error()}

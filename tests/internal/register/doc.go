@@ -1,4 +1,4 @@
-// Package register tests checkpoint sections for linearizability, as registers with read, write and compare-and-swap.
+// Package register tests checkpoint sections and keys for linearizability, as registers with read, write and compare-and-swap.
 //
 // [Serve] is an agent that runs on each node and performs the calls. A [Workload] in the test process sends it requests and records
 // the history. All timestamps therefore come from one clock, and the history survives a power cut of the nodes. [Check] passes the

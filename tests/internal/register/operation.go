@@ -29,6 +29,7 @@ const (
 
 // Request is a call for an agent. Each Client has its own connection to the service, and one request at a time.
 type Request struct {
+	Service  string
 	Client   int
 	Kind     Kind
 	Key      int

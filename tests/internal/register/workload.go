@@ -24,8 +24,10 @@ const (
 
 // Options configures a Workload.
 type Options struct {
-	Seed  uint64
-	Nodes []int // those that run the service
+	// Service is that of the checkpoints, unless it names the key-value service.
+	Service string
+	Seed    uint64
+	Nodes   []int // those that run the service
 	// Timeout bounds a call, and Pause is the mean time between two calls of a client.
 	Timeout, Pause time.Duration
 }
@@ -136,6 +138,7 @@ func (w *Workload) perform(node int, r Request) Response {
 	if l == nil {
 		return Response{Outcome: Refused, Error: "the agent has not started"}
 	}
+	r.Service = w.opt.Service
 	o := Operation{Node: node, Request: r, Call: w.Elapsed()}
 	response, err := l.call(r)
 	o.Response, o.Return = response, w.Elapsed()
