@@ -12,14 +12,14 @@ import (
 func (s *Supervisor) followKV() error {
 	const keyReloading = "config.reload_in_progress"
 	var before bool
-	_, err := s.cfg.DB.Track(keyReloading, icmap.EventAny, func(icmap.Event, string, icmap.Value, icmap.Value) {
+	_, err := s.cfg.DB.TrackNow(keyReloading, icmap.EventAny, func(icmap.Event, string, icmap.Value, icmap.Value) {
 		reloading, err := s.cfg.DB.GetUint8(keyReloading)
 		switch configured := s.cfg.DB.Has(ipcmsg.KVKey); {
 		case err != nil:
 		case reloading == 1:
 			before = configured
 		case configured != before:
-			s.reconcileKV()
+			s.cfg.Loop.After(0, s.reconcileKV)
 		}
 	})
 	return err

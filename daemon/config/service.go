@@ -39,7 +39,7 @@ func reloadDurable(live, next *icmap.Map, log logsys.Logger) {
 	const section = "service."
 	for key := range next.All(section) {
 		name, ok := strings.CutSuffix(strings.TrimPrefix(key, section), ".program")
-		if !ok {
+		if !ok || name == ipcmsg.KVService {
 			continue
 		}
 		option := section + name + ".durable"

@@ -73,3 +73,16 @@ func TestReloadTurnsFencingOnAndOff(t *testing.T) {
 		}
 	}
 }
+
+func TestKVIsAlwaysDurable(t *testing.T) {
+	base := withNodes(2, "")
+	r := running(t, base)
+	if r.reload(base+serviceSection("name: corosync_kv\ndurable: no")) == nil {
+		t.Error("durable: no was accepted")
+	}
+	for _, section := range []string{serviceSection("name: corosync_kv"), ""} {
+		if err := r.reload(base + section); err != nil || r.m.Has("service.corosync_kv.durable") != (section != "") {
+			t.Errorf("%q: the key does not follow the file (%v)", section, err)
+		}
+	}
+}
