@@ -12,6 +12,6 @@ const Name = ipcmsg.KVService
 // NewServer returns one replica of the service. The daemon runs it in corosync-plugin(8), so clients do not need it.
 func NewServer() *component.Server {
 	server := &component.Server{Name: Name, Version: "1", Durable: true}
-	server.Service = kvstore.New(func(watcher component.Client) { server.Tell(watcher, nil) })
+	server.Service = kvstore.New(server.Tell)
 	return server
 }

@@ -52,12 +52,14 @@ func isOutage(err error) bool {
 
 // follow watches through one connection, until there is an error.
 func (c *Client) follow(ctx context.Context, history *kvstore.Request, each func(Entry) bool) error {
-	changed := make(chan struct{}, 1)
-	conn, err := c.dial(ctx, component.Options{Event: func([]byte) {
+	changed := make(chan []byte, 1)
+	conn, err := c.dial(ctx, component.Options{Event: func(notification []byte) {
 		select {
-		case changed <- struct{}{}:
+		case <-changed: // two merge into an empty one
+			notification = nil
 		default:
 		}
+		changed <- notification
 	}})
 	if err != nil {
 		return err
@@ -66,12 +68,18 @@ func (c *Client) follow(ctx context.Context, history *kvstore.Request, each func
 	if _, err := call(ctx, conn, (*component.Conn).Change, &kvstore.Request{Op: kvstore.Watch, Selector: history.Selector}); err != nil {
 		return err
 	}
+	var notification []byte
 	for poll := time.Tick(pollInterval); ; {
-		if err := readHistory(ctx, conn, history, each); err != nil {
+		if pushed, malformed := kvstore.DecodeResponse(notification); malformed == nil {
+			err = deliver(history, pushed.Entries, each)
+		} else {
+			err = readHistory(ctx, conn, history, each)
+		}
+		if notification = nil; err != nil {
 			return err
 		}
 		select {
-		case <-changed:
+		case notification = <-changed:
 		case <-poll:
 		case <-conn.Done():
 		case <-ctx.Done():
@@ -83,17 +91,28 @@ func (c *Client) follow(ctx context.Context, history *kvstore.Request, each func
 func readHistory(ctx context.Context, conn *component.Conn, r *kvstore.Request, each func(Entry) bool) error {
 	for {
 		page, err := call(ctx, conn, (*component.Conn).Ask, r)
+		if err == nil {
+			err = deliver(r, page.Entries, each)
+		}
 		if err != nil {
 			return err
-		}
-		for _, e := range page.Entries {
-			if r.Revision = e.Revision; !each(Entry(e)) {
-				return errStopped
-			}
 		}
 		if !page.More {
 			r.Revision = page.Revision
 			return nil
 		}
 	}
+}
+
+// deliver visits those of the changes that follow r.Revision, and advances that.
+func deliver(r *kvstore.Request, changes []kvstore.Entry, each func(Entry) bool) error {
+	for _, e := range changes {
+		if e.Revision <= r.Revision {
+			continue
+		}
+		if r.Revision = e.Revision; !each(Entry(e)) {
+			return errStopped
+		}
+	}
+	return nil
 }

@@ -177,3 +177,25 @@ func TestSlowWatcher(t *testing.T) {
 	all("gap")
 	quiet("35-q")
 }
+
+// The watcher alternates between notifications that include a change, and requests for the history.
+func TestWatchDeliversEachChangeOnce(t *testing.T) {
+	ctx, _, a, b := start(t)
+	const rounds = 100
+	var writer sync.WaitGroup
+	defer writer.Wait()
+	writer.Go(func() {
+		for i := range rounds {
+			must(a.Put(ctx, "k1", nil))
+			must(a.Put(ctx, "k2", make([]byte, i%2*5000)))
+			must(a.DeletePrefix(ctx, "k"))
+		}
+	})
+	expect := expecter(t, b.Watch(ctx, kv.Prefix("k"), 0))
+	for i := range 4 * rounds {
+		expect(fmt.Sprint(i+1, []string{"+k1", "+k2", "-k1", "-k2"}[i%4]))
+		if i%29 == 0 {
+			time.Sleep(20 * time.Millisecond) // falls behind
+		}
+	}
+}

@@ -5,7 +5,7 @@ func (s *Store) publish(rec *record) {
 	s.revision++
 	rec.Revision = s.revision
 	s.history.Load(rec.Revision, rec)
-	s.watches.changed(rec.Key)
+	s.watches.changed(rec)
 	for s.historyBytes += rec.cost(); s.historyBytes > MaxHistory; {
 		_, dropped, _ := s.history.PopMin()
 		s.historyBytes -= dropped.cost()

@@ -18,7 +18,7 @@ type record struct {
 
 // Store implements [replica.State] and [replica.Streamer].
 type Store struct {
-	notify func(replica.Client)
+	notify func(replica.Client, []byte)
 
 	revision uint64 // each change to a key takes the next one
 	keys     btree.Map[string, *record]
@@ -30,8 +30,9 @@ type Store struct {
 	watches      watches
 }
 
-// New returns an empty store. It calls notify for each client that watches a key which has changed.
-func New(notify func(replica.Client)) *Store {
+// New returns an empty store. It calls notify for each client that watches a key which has changed. The
+// notification is empty, or a response with the only change since the previous one.
+func New(notify func(replica.Client, []byte)) *Store {
 	return &Store{notify: notify, sessions: map[replica.Client]map[string]bool{}, watches: newWatches()}
 }
 

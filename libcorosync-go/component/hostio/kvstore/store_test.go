@@ -96,7 +96,7 @@ func TestAgainstModel(t *testing.T) {
 	})
 	rapid.Check(t, func(t *rapid.T) {
 		notified := map[uint64]int{}
-		s := New(func(c replica.Client) { notified[c.Number]++ })
+		s := New(func(c replica.Client, _ []byte) { notified[c.Number]++ })
 		m := model{keys: map[string]Entry{}, owners: map[string]uint64{}, watches: map[uint64]Selector{}, notified: map[uint64]int{}}
 		same := func(what string, got, want any) {
 			if fmt.Sprint(got) != fmt.Sprint(want) {
@@ -140,7 +140,7 @@ func TestAgainstModel(t *testing.T) {
 }
 
 func TestGaps(t *testing.T) {
-	s, quiet, busy := New(func(replica.Client) {}), Selector{"quiet", true}, Selector{Key: "busy"}
+	s, quiet, busy := New(func(replica.Client, []byte) {}), Selector{"quiet", true}, Selector{Key: "busy"}
 	s.do(1, Request{Op: Watch, Selector: quiet})
 	s.do(2, Request{Op: Watch, Selector: busy})
 	s.set("old", nil)
@@ -202,7 +202,7 @@ func TestSnapshotIsIsolated(t *testing.T) {
 
 // Never edit the files. Each line of the transcript has a client, a request and its response.
 func TestVersion1(t *testing.T) {
-	s, saved := New(func(replica.Client) {}), must(os.ReadFile("testdata/v1.snapshot"))
+	s, saved := New(func(replica.Client, []byte) {}), must(os.ReadFile("testdata/v1.snapshot"))
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/v1.transcript")))) {
 		var client uint64
 		var request, want []byte
@@ -231,7 +231,7 @@ func FuzzStore(f *testing.F) {
 		f.Add(must(os.ReadFile("testdata/v1.snapshot")), (&Request{Op: op, Selector: Selector{Key: "a"}}).Encode())
 	}
 	f.Fuzz(func(t *testing.T, saved, request []byte) {
-		s := New(func(replica.Client) {})
+		s := New(func(replica.Client, []byte) {})
 		_ = s.Load(saved)
 		_, changeErr := DecodeResponse(s.Change(replica.Client{}, request))
 		_, askErr := DecodeResponse(s.Ask(request))

@@ -6,13 +6,17 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
-// watch is shared by the clients with the same selector. They receive only an empty notification, and read the history at
-// their own pace.
+// maxPushed bounds a change that a notification includes.
+const maxPushed = 2 << 10
+
+// watch is shared by the clients with the same selector. They read the history at their own pace, and a notification only
+// saves them that request if it is about one small change.
 type watch struct {
 	Selector
 	clients []replica.Client
-	horizon uint64 // no later change to its keys has been dropped from the history
-	pending bool
+	horizon uint64  // no later change to its keys has been dropped from the history
+	changes int     // by the current request
+	first   *record // of those
 }
 
 // watches finds those of a key with one lookup for each length of prefix, however many there are.
@@ -71,20 +75,24 @@ func (t *watches) each(key string, visit func(*watch)) {
 	}
 }
 
-func (t *watches) changed(key string) {
-	t.each(key, func(w *watch) {
-		if !w.pending {
-			w.pending, t.pending = true, append(t.pending, w)
+func (t *watches) changed(rec *record) {
+	t.each(rec.Key, func(w *watch) {
+		if w.changes++; w.changes == 1 {
+			w.first, t.pending = rec, append(t.pending, w)
 		}
 	})
 }
 
 // flush notifies each affected client once, even if a request has changed many keys.
-func (t *watches) flush(notify func(replica.Client)) {
+func (t *watches) flush(notify func(replica.Client, []byte)) {
 	for _, w := range t.pending {
-		w.pending = false
+		var notification []byte
+		if w.changes == 1 && w.first.cost() <= maxPushed {
+			notification = (&Response{Entries: []Entry{w.first.Entry}}).encode()
+		}
+		w.changes, w.first = 0, nil
 		for _, c := range w.clients {
-			notify(c)
+			notify(c, notification)
 		}
 	}
 	t.pending = t.pending[:0]
