@@ -3,6 +3,8 @@ package component
 import (
 	"cmp"
 	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // crashLimit is the number of exits, each within steadyTime of the start, after which a service has failed.
@@ -33,7 +35,8 @@ func (s *Supervisor) failure(c *component) string {
 // noteUnstarted records that a configured service could not be loaded. Sections for the plug-ins of corosync 1.x that have
 // no successor are left over in many files, and upstream ignores them.
 func (s *Supervisor) noteUnstarted(name string, err error) {
-	leftover := s.configuredProgram(name, "") == "" && (name == "pacemaker" || strings.HasPrefix(name, "corosync_"))
+	bundled := name == ipcmsg.KVService || name == ipcmsg.FenceService
+	leftover := !bundled && s.configuredProgram(name, "") == "" && (name == "pacemaker" || strings.HasPrefix(name, "corosync_"))
 	if valid(name) && s.find(name) == nil && !leftover {
 		if s.unstarted == nil {
 			s.unstarted = make(map[string]string)

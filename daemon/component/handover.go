@@ -14,6 +14,10 @@ func (s *Supervisor) Hand(st *handover.State) {
 	changing := func(c *component) bool {
 		return c.replacing != nil || c.current == nil || c.leaving && !c.current.stuck()
 	}
+	if i := slices.IndexFunc(s.list, func(c *component) bool { return changing(c) && s.failure(c) != "" }); i >= 0 && st.Saving() {
+		st.Later("service " + s.list[i].Name + " keeps exiting; replace or unload it first")
+		return
+	}
 	if st.Saving() && (s.busy > 0 || slices.ContainsFunc(s.list, changing)) {
 		st.Later("a service is starting or stopping")
 		return
