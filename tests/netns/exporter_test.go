@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -35,6 +36,9 @@ func TestExporter(t *testing.T) {
 		exporters[i] = n.Spawn("exporter", exporter, "--listen", ":10405", "--timeout", "900ms")
 	}
 	c.UpAndFormed(formTimeout)
+	ours, service := c.Nodes[slices.IndexFunc(c.Nodes, func(n *Node) bool { return n.Daemon.Name != "c" })], BuildGo(t, "libcorosync-go/component/example/kv")
+	ours.Exec(BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), "--load", "kv", service)
+	c.Eventually(patience, func() error { _, err := ours.Try(service, "set", "a", "1"); return err })
 
 	monitoring := filepath.Join(harness.Top, "packaging/monitoring")
 	rules, err := os.ReadFile(filepath.Join(monitoring, "alerts.yml"))

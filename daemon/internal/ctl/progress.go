@@ -40,7 +40,7 @@ func (s *session) newProgress(ctx context.Context, activity string, source io.Re
 
 // terminalWidth returns 0 for anything but a terminal.
 func terminalWidth(w io.Writer) int {
-	if f, ok := w.(*os.File); ok && term.IsTerminal(f.Fd()) {
+	if f, ok := w.(*os.File); ok && isTerminal(f) {
 		width, _, _ := term.GetSize(f.Fd())
 		return cmp.Or(width, 80)
 	}

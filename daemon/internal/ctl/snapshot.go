@@ -33,7 +33,7 @@ func (s *session) saveSnapshot(ctx context.Context, args []string) (err error) {
 	switch {
 	case path != "-":
 		err = createAtomically(path, s.force, download)
-	case s.json || terminalWidth(s.stdout) > 0:
+	case s.json || isTerminal(s.stdout):
 		err = fail(badUsage, "a backup cannot go to standard output if that is a terminal, or with --json")
 	default:
 		path, announce, err = "standard output", s.note, download(s.stdout)
