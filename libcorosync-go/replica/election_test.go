@@ -38,6 +38,8 @@ func TestElection(t *testing.T) {
 			r.record.Last.ID = 990
 		}
 	}
+	related := func(r *report) { r.older = []uint64{last.ID} }
+	ownRecord := func(r *report) { r.record.Last = last }
 	ofFive := func(r *report) { r.configured, r.record.Holders, r.record.Last.Voters = five, five, five }
 	ofTwo := func(r *report) {
 		r.configured, r.record.Holders, r.record.Last.Voters, r.first, r.ring = three[:2], three[:2], three[:2], 1, last.Ring
@@ -75,6 +77,9 @@ func TestElection(t *testing.T) {
 			ring: ids{1, 3}, reports: []*report{disk(1, 8, nameless), disk(3, 900, foreign(0), func(r *report) { r.recent = []uint64{last.ID} })},
 			voters: three, best: 3,
 		},
+		"a second identity":          {ring: three, reports: []*report{disk(1, 8), disk(2, 7), disk(3, 9, foreign(88), related)}, voters: three, best: 3},
+		"a clone with another name":  {ring: three, reports: []*report{disk(1, 8), disk(2, 7), disk(3, 9, foreign(88), related, moved)}, voters: three, best: 1},
+		"only the log is foreign":    {ring: three, reports: []*report{disk(1, 8), disk(2, 7), disk(3, 9, foreign(88), ownRecord)}, voters: three, best: 1},
 		"durable was forgotten":      {ring: three, reports: []*report{disk(1, 0, inMemory), disk(2, 0, inMemory), disk(3, 0, inMemory)}, cause: NotDurable},
 		"after commits by all disks": {ring: three, reports: each(inMemory, allDisks), cause: NotDurable},
 		"without voting records":     {ring: three, reports: []*report{blank(1), blank(2), blank(3, inMemory)}, cause: NotDurable},

@@ -23,6 +23,7 @@ type report struct {
 
 	// The rest belongs to protocol 3.
 	copy        position
+	older       []uint64 // the lineage before recent
 	applied     Stamp
 	lastApplied label
 	recall      uint64 // how many applied events the member can send
@@ -54,7 +55,8 @@ const (
 	// flagSurvivor: the member is alone, and the only other node has been fenced. That node cannot have continued in a ring
 	// of its own, because it would have fenced this process first, nor in a common one; see standing.consulted.
 	flagSurvivor
-	flagImporting // see Machine.importing
+	flagImporting   // see Machine.importing
+	flagLongLineage // the report includes older
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {
@@ -88,6 +90,9 @@ func (r *report) appendPosition(b []byte) []byte {
 	for _, s := range append([]Session{r.record.Last}, r.record.Attempts...) {
 		b = appendList(appendNumbers(b, s.History, uint64(flagIf(s.Majority, 1))), s.Idle)
 	}
+	if r.is(flagLongLineage) {
+		b = appendList(b, r.older)
+	}
 	return b
 }
 
@@ -99,6 +104,9 @@ func (r *report) readPosition(in *reader) {
 	read(&r.record.Last)
 	for i := range r.record.Attempts {
 		read(&r.record.Attempts[i])
+	}
+	if r.is(flagLongLineage) {
+		r.older = readList[uint64](in)
 	}
 }
 

@@ -43,8 +43,8 @@ func (m *Machine) report() *report {
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted) |
 		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog) | flagIf(m.importing(), flagImporting) |
 		flagIf(m.consulted && m.gated == m.ring && len(m.ringNodes) == 1 && len(m.configured) == 2, flagSurvivor)
-	if m.recovered && r.identity() == 0 { // only the lineage relates a copy without an identity to the others
-		r.recent = m.lineage
+	if !m.options.Ephemeral && len(m.lineage) > recentLineage {
+		r.older, r.flags = m.lineage[:len(m.lineage)-recentLineage], r.flags|flagLongLineage
 	}
 	if v.damaged { // it may lack any part of its last session
 		r.holds, r.vouched = max(r.holds, 1)-1, nil

@@ -14,7 +14,7 @@ const (
 	// tokenTick is the unit in which the session numbers of an ephemeral state follow the wall clock.
 	tokenTick = time.Second / 64
 	// maxLineage bounds the sessions that a history remembers. An older ancestor counts as diverged.
-	// A report has the last recentLineage of them.
+	// A report of protocol 2 has the last recentLineage of them.
 	maxLineage, recentLineage = 4096, 32
 )
 

@@ -15,6 +15,25 @@ func (c *Cluster) crash(n *Node) {
 	}
 }
 
+// Stop crashes the process of a node, and lets the cluster come to rest.
+func (c *Cluster) Stop(n *Node) {
+	c.crash(n)
+	c.view(c.part(n))
+	c.Rest()
+}
+
+// Restart gives the nodes new processes, all at once, and lets the cluster come to rest.
+func (c *Cluster) Restart(nodes ...*Node) {
+	for _, n := range nodes {
+		c.crash(n)
+		c.start(n)
+	}
+	for _, p := range c.parts {
+		c.view(p)
+	}
+	c.Rest()
+}
+
 // overlap adds the faults that only a cluster with Overlap has.
 func (c *Cluster) overlap(p []*Node, n *Node) {
 	switch c.R.Intn(400) {
