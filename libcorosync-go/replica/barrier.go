@@ -8,7 +8,8 @@ import (
 // barrier makes reads linearizable without a write to any disk.
 //
 // The member sends a message that is no part of the history. Each change that this ring has acknowledged precedes it in the
-// total order. Once it is safe, all nodes were still in the ring after the read began, so no later ring had acknowledged any.
+// total order, and so do the confirmations that have committed it. Once the message is safe, all nodes were still in the ring
+// after the read began, so no later ring had acknowledged any change.
 type barrier struct {
 	// sent are the reads that share the message in flight. Those that begin later need the next one.
 	sent, next []func()
@@ -54,7 +55,8 @@ func (m *Machine) serveReads() {
 func (m *Machine) barrierPassed() bool {
 	b := &m.reads
 	_, committed := m.committed()
-	return b.delivered && b.place <= m.safe && committed && m.old == 0 && (len(m.held) == 0 || m.held[0].index > b.index)
+	evident := !m.unsafe || len(m.held) == 0 || m.held[0].index > b.index
+	return b.delivered && b.place <= m.safe && committed && m.old == 0 && evident
 }
 
 func (m *Machine) deliverBarrier(from Member, place, number uint64) {

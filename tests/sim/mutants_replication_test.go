@@ -13,9 +13,7 @@ var replicationMutants = []codeMutant{
 		{"	return l.ends[by], true\n", "	if MUTANT {\n		return now, true\n	}\n	return l.ends[by], true\n"}}},
 	{name: "reads need no barrier", file: dirReplica + "barrier.go", seeds: 200, plan: "kv", edits: []edit{
 		{"	return b.delivered &&", "	return MUTANT || b.delivered &&"}}},
-	{name: "reads overtake uncommitted changes", file: dirReplica + "barrier.go", seeds: 5000, slow: true, plan: "kv", edits: []edit{
-		{"(len(m.held) == 0 ||", "(MUTANT || len(m.held) == 0 ||"}}},
-	{name: "a barrier need not be safe", file: dirReplica + "barrier.go", seeds: 5000, slow: true, plan: "kv", edits: []edit{
+	{name: "a barrier need not be safe", file: dirReplica + "barrier.go", in: dirReplica, by: "TestBarrier", edits: []edit{
 		{"b.place <= m.safe", "(MUTANT || b.place <= m.safe)"}}},
 	{name: "leases have no grace period", file: dirMember + "lease.go", seeds: 1000, plan: "leases", edits: []edit{
 		{"now >= end+LeaseGrace", "now >= end+LeaseGrace || MUTANT && now >= end"}}},

@@ -72,11 +72,15 @@ func (h *kvHistory) written(id uint32, response []byte) {
 	if h.finish(o, response); o.Response.Outcome == register.OK {
 		h.latest = o.Request
 	}
+	// A stale read is most likely right now, or when a paused process resumes.
+	if p := pick(h.s.rnd, h.s.nodes...).data.current(); p != nil {
+		p.input(func() { h.read(p) })
+	}
 }
 
 // read starts a read as component.Server does.
 func (h *kvHistory) read(p *process) {
-	if !h.s.plan.KV || h.s.quiet || p.core.Rejection() != nil {
+	if !h.s.plan.KV || h.s.quiet || !p.core.Ready() || p.core.Rejection() != nil {
 		return
 	}
 	key := pick(h.s.rnd, h.latest.Key, h.latest.Key, int(h.s.ledger.lastID/writesPerKey), h.s.rnd.IntN(h.latest.Key+1))
