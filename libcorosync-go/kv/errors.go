@@ -57,8 +57,10 @@ func responseError(r *kvstore.Request, res *kvstore.Response) error {
 		return fmt.Errorf("%w: key %q does not exist", ErrConflict, r.Key)
 	case res.Status == kvstore.Conflict:
 		return fmt.Errorf("%w: key %q was last written at revision %d", ErrConflict, r.Key, res.Entries[0].Revision)
+	case res.Status == kvstore.Gap && r.Revision < res.Oldest:
+		return fmt.Errorf("%w: revision %d is too old, or precedes a restore; the oldest is %d. List the keys again", ErrGap, r.Revision, res.Oldest)
 	case res.Status == kvstore.Gap:
-		return fmt.Errorf("%w: cannot continue after revision %d, only after %d to %d", ErrGap, r.Revision, res.Oldest, res.Revision)
+		return fmt.Errorf("%w: revision %d is not part of this history, whose latest is %d. List the keys again", ErrGap, r.Revision, res.Revision)
 	}
 	return fmt.Errorf("%w: the service does not support it", ErrInvalid)
 }

@@ -20,6 +20,8 @@ type Entry struct {
 	Session, Deleted bool
 }
 
+func newEntry(e *kvstore.Entry) Entry { return Entry{e.Key, e.Value, e.Revision, e.Session, e.Deleted} }
+
 // Selector is the result of [Key] or [Prefix].
 type Selector = kvstore.Selector
 
@@ -60,7 +62,7 @@ func (c *Client) Get(ctx context.Context, key string, options ...ReadOption) (En
 	if len(res.Entries) == 0 {
 		return Entry{}, fmt.Errorf("%w: %q", ErrNotFound, key)
 	}
-	return Entry(res.Entries[0]), nil
+	return newEntry(&res.Entries[0]), nil
 }
 
 // List returns the selected keys in byte order, as they all were at one revision. A watch can continue after that. A
@@ -77,15 +79,15 @@ func (c *Client) List(ctx context.Context, sel Selector, options ...ReadOption) 
 	for more := true; more; send = (*component.Conn).Ask {
 		page, err := call(ctx, conn, send, r)
 		if r.From == "" {
-			history.Revision = page.Revision
-		} else if err == nil && page.Revision != history.Revision {
+			history.Revision, history.Digest = page.Revision, page.Digest
+		} else if err == nil && (page.Revision != history.Revision || page.Digest != history.Digest) {
 			err = readHistory(ctx, conn, &history, func(e Entry) bool { changed[e.Key] = e; return true })
 		}
 		if err != nil {
 			return nil, 0, err
 		}
 		for _, e := range page.Entries {
-			entries = append(entries, Entry(e))
+			entries = append(entries, newEntry(&e))
 		}
 		if more = page.More; more {
 			r.From = entries[len(entries)-1].Key + "\x00"

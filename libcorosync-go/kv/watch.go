@@ -98,7 +98,7 @@ func readHistory(ctx context.Context, conn *component.Conn, r *kvstore.Request, 
 			return err
 		}
 		if !page.More {
-			r.Revision = page.Revision
+			r.Revision, r.Digest = page.Revision, page.Digest
 			return nil
 		}
 	}
@@ -110,7 +110,7 @@ func deliver(r *kvstore.Request, changes []kvstore.Entry, each func(Entry) bool)
 		if e.Revision <= r.Revision {
 			continue
 		}
-		if r.Revision = e.Revision; !each(Entry(e)) {
+		if r.Revision, r.Digest = e.Revision, e.Digest; !each(newEntry(&e)) {
 			return errStopped
 		}
 	}

@@ -1,7 +1,13 @@
 package kvstore
 
+import (
+	"encoding/binary"
+	"hash/crc32"
+)
+
 // publish gives a new record its revision, and adds it to the history.
 func (s *Store) publish(rec *record) {
+	rec.Digest = nextDigest(s.digestAt(s.revision), &rec.Entry)
 	s.revision++
 	rec.Revision = s.revision
 	s.history.Load(rec.Revision, rec)
@@ -11,6 +17,23 @@ func (s *Store) publish(rec *record) {
 		s.historyBytes -= dropped.cost()
 		s.watches.each(dropped.Key, func(w *watch) { w.horizon = dropped.Revision })
 	}
+}
+
+func nextDigest(previous uint64, e *Entry) uint64 {
+	length := int64(len(e.Value))
+	if e.Deleted {
+		length = -1
+	}
+	table := crc32.MakeTable(crc32.Castagnoli)
+	return uint64(crc32.Update(crc32.Update(uint32(previous), table, binary.AppendVarint([]byte(e.Key), length)), table, e.Value))
+}
+
+// digestAt returns 0 for a revision that the history lacks.
+func (s *Store) digestAt(revision uint64) uint64 {
+	if rec, ok := s.history.Get(revision); ok {
+		return rec.Digest
+	}
+	return 0
 }
 
 // oldest returns the revision after which the history has all changes.
@@ -26,7 +49,9 @@ func (s *Store) horizon(sel Selector) uint64 {
 
 func (s *Store) readHistory(r *Request, out *Response) {
 	current, exists := s.keys.Get(r.Key)
-	switch {
+	switch digest := s.digestAt(r.Revision); {
+	case digest != 0 && r.Digest != 0 && digest != r.Digest:
+		out.Status = Gap
 	case exists && !r.Prefix && current.Revision == r.Revision: // unchanged, however long ago that was
 	case r.Revision < s.horizon(r.Selector) || r.Revision > s.revision:
 		out.Status = Gap

@@ -71,6 +71,7 @@ type Request struct {
 	Flags Flags
 	Selector
 	Revision        uint64
+	Digest          uint64 // that of Revision, if the client knows it
 	From            string
 	Value, Expected []byte
 }
@@ -81,7 +82,7 @@ func (r *Request) Encode() []byte {
 	w.Uint(uint64(r.Op), uint64(r.Flags))
 	w.Bytes([]byte(r.Key))
 	w.Bool(r.Prefix)
-	w.Uint(r.Revision)
+	w.Uint(r.Revision, r.Digest)
 	w.Bytes([]byte(r.From))
 	w.Bytes(r.Value)
 	w.Bytes(r.Expected)
@@ -90,7 +91,7 @@ func (r *Request) Encode() []byte {
 
 func decodeRequest(b []byte) (r Request, valid bool) {
 	in := pack.Read(b)
-	r = Request{Op(in.Uint()), Flags(in.Uint()), Selector{string(in.Bytes()), in.Bool()}, in.Uint(), string(in.Bytes()), in.Bytes(), in.Bytes()}
+	r = Request{Op(in.Uint()), Flags(in.Uint()), Selector{string(in.Bytes()), in.Bool()}, in.Uint(), in.Uint(), string(in.Bytes()), in.Bytes(), in.Bytes()}
 	return r, in.Err() == nil && r.Flags&^knownFlags == 0 && len(r.Key) <= MaxKey && len(r.Value) <= MaxValue
 }
 
@@ -110,9 +111,11 @@ const (
 
 // Entry is a key with its value, or a change to a key.
 type Entry struct {
-	Key              string
-	Value            []byte
-	Revision         uint64
+	Key      string
+	Value    []byte
+	Revision uint64
+	// Digest covers all changes up to Revision, and so distinguishes histories that have diverged.
+	Digest           uint64
 	Session, Deleted bool
 }
 
@@ -121,13 +124,13 @@ func (e *Entry) cost() int { return len(e.Key) + len(e.Value) + entryOverhead }
 func (e *Entry) write(w *pack.Writer) {
 	w.Bytes([]byte(e.Key))
 	w.Bytes(e.Value)
-	w.Uint(e.Revision)
+	w.Uint(e.Revision, e.Digest)
 	w.Bool(e.Session)
 	w.Bool(e.Deleted)
 }
 
 func readEntry(in *pack.Reader) Entry {
-	return Entry{string(in.Bytes()), in.Bytes(), in.Uint(), in.Bool(), in.Bool()}
+	return Entry{string(in.Bytes()), in.Bytes(), in.Uint(), in.Uint(), in.Bool(), in.Bool()}
 }
 
 // Usage is the size of the state.
@@ -136,10 +139,10 @@ type Usage struct{ Keys, Bytes, Sessions, Watches uint64 }
 // Response is the result of a request.
 type Response struct {
 	Status Status
-	// Revision is that of the store. The history has all changes after Oldest.
-	Revision, Oldest uint64
-	Deleted          uint64
-	Usage            Usage
+	// Revision and Digest are those of the store. The history has all changes after Oldest.
+	Revision, Digest, Oldest uint64
+	Deleted                  uint64
+	Usage                    Usage
 	// More says that the page is full.
 	More    bool
 	Entries []Entry
@@ -160,7 +163,7 @@ func (r *Response) add(e Entry, flags Flags) bool {
 
 func (r *Response) encode() []byte {
 	w := make(pack.Writer, 0, 32+r.size)
-	w.Uint(uint64(r.Status), r.Revision, r.Oldest, r.Deleted, r.Usage.Keys, r.Usage.Bytes, r.Usage.Sessions, r.Usage.Watches)
+	w.Uint(uint64(r.Status), r.Revision, r.Digest, r.Oldest, r.Deleted, r.Usage.Keys, r.Usage.Bytes, r.Usage.Sessions, r.Usage.Watches)
 	w.Bool(r.More)
 	w.Uint(uint64(len(r.Entries)))
 	for i := range r.Entries {
@@ -173,7 +176,7 @@ func (r *Response) encode() []byte {
 func DecodeResponse(b []byte) (Response, error) {
 	in := pack.Read(b)
 	r := Response{
-		Status: Status(in.Uint()), Revision: in.Uint(), Oldest: in.Uint(), Deleted: in.Uint(),
+		Status: Status(in.Uint()), Revision: in.Uint(), Digest: in.Uint(), Oldest: in.Uint(), Deleted: in.Uint(),
 		Usage: Usage{in.Uint(), in.Uint(), in.Uint(), in.Uint()}, More: in.Bool(),
 	}
 	r.Entries = make([]Entry, in.Count())

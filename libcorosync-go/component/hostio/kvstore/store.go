@@ -91,7 +91,7 @@ func (s *Store) Restored(token uint64) {
 }
 
 func (s *Store) respond(out *Response) []byte {
-	out.Revision, out.Oldest = s.revision, s.oldest()
+	out.Revision, out.Digest, out.Oldest = s.revision, s.digestAt(s.revision), s.oldest()
 	return out.encode()
 }
 

@@ -43,11 +43,13 @@ type model struct {
 	owners   map[string]uint64
 	watches  map[uint64]Selector
 	log      []Entry
+	digest   uint64
 	notified map[uint64]int
 }
 
 func (m *model) record(e Entry, client uint64) {
-	e.Revision = uint64(len(m.log) + 1)
+	m.digest = nextDigest(m.digest, &e)
+	e.Revision, e.Digest = uint64(len(m.log)+1), m.digest
 	if m.log, m.keys[e.Key], m.owners[e.Key] = append(m.log, e), e, client; e.Deleted {
 		delete(m.keys, e.Key)
 	}
