@@ -1,6 +1,7 @@
 package election
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -50,7 +51,7 @@ func (e *Election) failed(err error) error {
 		return nil
 	}
 	for _, outage := range outages {
-		if errors.Is(err, outage) {
+		if errors.Is(err, outage) && !errors.Is(err, context.DeadlineExceeded) { // which also matches cserr.Timeout
 			return fmt.Errorf("election %q: %w: %w", e.name, ErrUnavailable, err)
 		}
 	}

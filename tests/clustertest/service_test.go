@@ -2,6 +2,8 @@ package clustertest_test
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component"
+	"github.com/corosync-go/corosync/libcorosync-go/election"
 	"github.com/corosync-go/corosync/tests/clustertest"
 )
 
@@ -105,4 +108,17 @@ func TestProductionSettingsAreIgnored(t *testing.T) {
 	extend(t, clustertest.New(t, options).Node(1), "a")
 	_, err := os.Stat(production)
 	expect(t, err, fs.ErrNotExist)
+}
+
+func TestCampaignTimeoutIsNoOutage(t *testing.T) {
+	t.Parallel()
+	ctx := clustertest.New(t, clustertest.Options{Nodes: 1, Services: []string{"openais_lck"}, Token: 10 * time.Second}).Node(1).Context()
+	e, _ := election.New("busy")
+	_, err := e.Campaign(ctx, "first")
+	expect(t, err, nil)
+	ctx, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	defer cancel()
+	if _, err := e.Campaign(ctx, "second"); !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, election.ErrUnavailable) {
+		t.Errorf("got %v", err)
+	}
 }
