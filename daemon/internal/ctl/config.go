@@ -131,8 +131,10 @@ func replaceWith(base, text []byte) edit {
 
 // readFile reads a configuration file; "-" is standard input.
 func (s *session) readFile(path string) ([]byte, error) {
-	in := s.stdin
-	if path != "-" {
+	var in io.Reader
+	if path == "-" {
+		in = s.input()
+	} else {
 		f, err := os.Open(path)
 		if err != nil {
 			return nil, err

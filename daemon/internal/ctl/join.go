@@ -59,7 +59,7 @@ func (s *session) join(ctx context.Context, args []string) error {
 // readToken takes "-" for a line of standard input, which may be the whole output of invite.
 func (s *session) readToken(text string) (invite.Token, error) {
 	if text == "-" {
-		in := bufio.NewScanner(s.stdin)
+		in := bufio.NewScanner(s.input())
 		in.Scan()
 		text = in.Text()
 	}

@@ -31,7 +31,7 @@ func (c *kvCall) readValue() ([]byte, error) {
 	if isTerminal(c.stdin) && c.flags.NArg() == 1 {
 		return nil, fail(badUsage, "the value is missing")
 	}
-	value, err := io.ReadAll(io.LimitReader(c.stdin, kv.MaxValue+1))
+	value, err := io.ReadAll(io.LimitReader(c.input(), kv.MaxValue+1))
 	if len(value) > kv.MaxValue {
 		return nil, fail(badUsage, "the value is too large; the limit is %d bytes", kv.MaxValue)
 	}
@@ -117,7 +117,7 @@ func (c *kvCall) watch(ctx context.Context) error {
 	}
 	after := status.Revision
 	if c.flags.IsSet("after") {
-		after = c.flags.Uint64("after")
+		after = c.revision
 	}
 	for e, err := range c.client.Watch(c.untimed, kv.Selector{Key: c.key, Prefix: c.flags.Bool("prefix") || c.flags.NArg() == 0}, after) {
 		switch {

@@ -3,6 +3,7 @@ package ctl
 import (
 	"context"
 	"encoding/base64"
+	"strconv"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -15,10 +16,12 @@ const kvName = "kv"
 // kvCall is one run of a kv command that uses the service.
 type kvCall struct {
 	*session
-	flags  *cli.Context
-	client *kv.Client
-	key    string
-	value  []byte
+	flags    *cli.Context
+	client   *kv.Client
+	key      string
+	value    []byte
+	revision uint64 // of --if-revision or --after
+	timeout  time.Duration
 	// untimed is the context without --timeout, for the commands that run until a signal.
 	untimed context.Context
 }
@@ -29,11 +32,11 @@ func (s *session) kvCommand() *cli.Command {
 	}
 	prefix := toggle("prefix", "select all keys that begin with KEY")
 	stale := toggle("stale", "read this node's replica, which may lack the latest writes")
-	ifRevision := &cli.Uint64Flag{Name: "if-revision", Usage: "only if the key was last written at this `REVISION`", Base: 10, DefaultText: "any"}
+	ifRevision := &cli.StringFlag{Name: "if-revision", Usage: "only if the key was last written at this `REVISION`"}
 	ifValue := &cli.StringFlag{Name: "if-value", Usage: "only if the key has this `VALUE`"}
 	with := func(flags ...cli.Flag) []cli.Flag {
 		return append(flags, toggle("base64", "keys and values on the command line are in base64"),
-			&cli.DurationFlag{Name: "timeout", Usage: "wait for the service for at most this `DURATION`", Value: time.Minute})
+			&cli.StringFlag{Name: "timeout", Usage: "wait for a response for at most this `DURATION`", Value: "1m"})
 	}
 	return &cli.Command{Name: kvName, Usage: "use the key-value service", Subcommands: []*cli.Command{
 		{Name: "enable", Usage: "start the service on all nodes", Flags: s.changeFlags(), Action: s.action(s.enableKV, 0, 0)},
@@ -47,7 +50,7 @@ func (s *session) kvCommand() *cli.Command {
 		{Name: "list", Usage: "print keys and values", ArgsUsage: "[PREFIX]", Action: s.kvAction((*kvCall).list, 0, 1),
 			Flags: with(stale, toggle("keys-only", "omit the values"))},
 		{Name: "watch", Usage: "print changes as they happen", ArgsUsage: "[KEY]", Action: s.kvAction((*kvCall).watch, 0, 1), Flags: with(
-			prefix, &cli.Uint64Flag{Name: "after", Usage: "begin after this `REVISION`", Base: 10, DefaultText: "the latest"})},
+			prefix, &cli.StringFlag{Name: "after", Usage: "begin after this `REVISION`", DefaultText: "the latest"})},
 		{Name: "status", Usage: "print the revision and the size of the store", Flags: with(), Action: s.kvAction((*kvCall).status, 0, 0)},
 	}}
 }
@@ -56,6 +59,9 @@ func (s *session) kvAction(command func(*kvCall, context.Context) error, least, 
 	return func(flags *cli.Context) error {
 		return s.action(func(ctx context.Context, _ []string) error {
 			c := &kvCall{session: s, flags: flags, untimed: ctx}
+			if err := c.parseNumbers(); err != nil {
+				return err
+			}
 			if err := c.readOperands(); err != nil {
 				return err
 			}
@@ -65,16 +71,32 @@ func (s *session) kvAction(command func(*kvCall, context.Context) error, least, 
 }
 
 func (c *kvCall) run(ctx context.Context, command func(*kvCall, context.Context) error) (err error) {
-	if c.flags.Duration("timeout") <= 0 {
-		return fail(badUsage, "--timeout must be positive")
-	}
-	ctx, cancel := context.WithTimeout(ctx, c.flags.Duration("timeout"))
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	if c.client, err = kv.Dial(ctx); err != nil {
 		return err
 	}
 	defer func() { _ = c.client.Close() }()
 	return command(c, ctx)
+}
+
+func (c *kvCall) parseNumbers() (err error) {
+	for _, name := range []string{"if-revision", "after"} {
+		if !c.flags.IsSet(name) {
+			continue
+		}
+		if c.revision, err = strconv.ParseUint(c.flags.String(name), 10, 64); err != nil {
+			return fail(badUsage, "--%s needs a revision, not %q", name, c.flags.String(name))
+		}
+	}
+	text := c.flags.String("timeout")
+	if c.timeout, err = time.ParseDuration(text); err != nil {
+		c.timeout, err = time.ParseDuration(text + "s")
+	}
+	if err != nil || c.timeout <= 0 {
+		return fail(badUsage, "--timeout needs a positive number of seconds, or a duration such as 500ms, not %q", text)
+	}
+	return nil
 }
 
 func (c *kvCall) readOperands() error {
@@ -106,7 +128,7 @@ func (c *kvCall) conditions() (list []kv.Condition, err error) {
 		list = append(list, kv.IfAbsent())
 	}
 	if c.flags.IsSet("if-revision") {
-		list = append(list, kv.IfRevision(c.flags.Uint64("if-revision")))
+		list = append(list, kv.IfRevision(c.revision))
 	}
 	value, err := c.decode(c.flags.String("if-value"))
 	if c.flags.IsSet("if-value") {

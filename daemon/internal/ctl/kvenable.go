@@ -25,6 +25,7 @@ func (s *session) enableKV(ctx context.Context, _ []string) error {
 	if err != nil || s.dryRun {
 		return err
 	}
+	s.note("Waiting for the service. Its first start needs all nodes of the nodelist.")
 	if host.Await(ctx, kvStartTimeout, func() bool { err = probeKV(ctx); return err == nil }) {
 		s.say("The key-value service is ready.")
 		return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strconv"
 	"strings"
 	"syscall"
@@ -85,7 +86,9 @@ func explainKVError(err error) error {
 			return fail(outcome, "%v", err)
 		}
 	}
-	switch {
+	switch file, isFile := errors.AsType[*fs.PathError](err); {
+	case isFile && errors.Is(file, syscall.EPIPE): // the reader has had enough, as head(1)
+		return delegated(exitSignalBase + int(syscall.SIGPIPE))
 	case errors.Is(err, kv.ErrNotRunning) && errors.Is(err, syscall.ECONNREFUSED):
 		return errors.New("the key-value service is not running on this node; start corosync, and run 'corosyncctl kv enable'")
 	case errors.Is(err, component.ErrAccess):

@@ -151,7 +151,8 @@ func (o *output) flush(err error) int {
 		r.Error = strings.TrimSpace(err.Error())
 	}
 	if o.json {
-		if json.NewEncoder(o.stdout).Encode(r) != nil {
+		if err := json.NewEncoder(o.stdout).Encode(r); err != nil {
+			_, _ = fmt.Fprintln(o.stderr, "corosyncctl:", err)
 			return max(exitCode(r.Outcome), exitFailure)
 		}
 	} else if err != nil {

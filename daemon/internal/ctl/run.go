@@ -26,6 +26,7 @@ type session struct {
 	options
 	output
 	stdin io.Reader
+	input func() io.Reader // see newInput
 	call  func(context.Context, confapi.Request) (confapi.Response, error)
 	acted bool // a command has run, as opposed to its help
 }
@@ -38,6 +39,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 
 func (s *session) execute(ctx context.Context, args []string) int {
 	app := s.app()
+	s.input = newInput(ctx, s.stdin)
 	if len(args) > 1 && args[0] == completeCommand {
 		s.print(strings.Join(s.complete(ctx, app, args[1:]), "\n"))
 		return exitOK

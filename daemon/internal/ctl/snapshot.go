@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,7 @@ func (s *session) saveSnapshot(ctx context.Context, args []string) (err error) {
 func (s *session) download(ctx context.Context, service string, r *snapshotReport, w io.Writer) error {
 	file, err := component.OpenBackup(ctx, service)
 	if err != nil {
-		return err
+		return suggestServices(ctx, err)
 	}
 	defer func() { _ = file.Close() }()
 	bar := s.newProgress(ctx, "Saving", file, file.Estimate)
@@ -78,7 +79,7 @@ func (s *session) restoreSnapshot(ctx context.Context, args []string) error {
 			s.report.Kept = []string{result.Kept}
 			s.say("The previous state is kept in %s", result.Kept)
 		}
-		return restoreError(service, err)
+		return restoreError(service, suggestServices(ctx, err))
 	})
 }
 
@@ -94,7 +95,14 @@ func restoreError(service string, err error) error {
 	return fmt.Errorf("%w\nNothing was restored", err)
 }
 
-// serviceNames lists the components of this node, for the completion.
+func suggestServices(ctx context.Context, err error) error {
+	if !errors.Is(err, component.ErrNotRunning) {
+		return err
+	}
+	return fmt.Errorf("%w\nServices on this node: %s", err, cmp.Or(strings.Join(serviceNames(ctx), ", "), "none"))
+}
+
+// serviceNames lists the components of this node.
 func serviceNames(ctx context.Context) (names []string) {
 	const prefix = "runtime.components."
 	keys, err := cmap.Dial(ctx, cmap.Options{})

@@ -70,9 +70,11 @@ func (r *snapshotReport) read(file io.Reader) (err error) {
 
 // withSnapshotFile opens a file or standard input for use, and reports it unless that fails.
 func (s *session) withSnapshotFile(ctx context.Context, activity, path string, use func(*snapshotReport, *progress) error) error {
-	r, bar := &snapshotReport{File: path, Kind: kindOfFile(path)}, s.newProgress(ctx, activity, s.stdin, 0)
+	r, bar := &snapshotReport{File: path, Kind: kindOfFile(path)}, s.newProgress(ctx, activity, nil, 0)
 	defer bar.clear()
-	if path != "-" {
+	if path == "-" {
+		bar.source = s.input()
+	} else {
 		f, err := os.Open(path)
 		if err != nil {
 			return err

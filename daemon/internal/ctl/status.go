@@ -14,7 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
 )
 
-// delegated is the exit code of corosync-status, which has printed its own output.
+// delegated is the exit code of a command that has printed its own output.
 type delegated int
 
 func (d delegated) Error() string { return fmt.Sprint("corosync-status has exited with ", int(d)) }
