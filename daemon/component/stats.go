@@ -8,7 +8,7 @@ import (
 )
 
 // statNames are the statistics that a process can report; see corosync_component(7).
-var statNames = []string{"serving", "fencing", "durable", "members", "differing", "comparisons", "bytes", "commit_us", "lag", "lease_ms"}
+var statNames = []string{"serving", "fencing", "durable", "members", "differing", "comparisons", "bytes", "commit_us", "lag", "lease_ms", "diverged"}
 
 // parseStats parses the value of X_STATS.
 func parseStats(text string) map[string]uint64 {

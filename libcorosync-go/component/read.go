@@ -17,7 +17,7 @@ func (c *session) read(number uint64, question []byte) error {
 	s := c.server
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.core.Rejection(); err != nil {
+	if err := s.rejection(); err != nil {
 		c.finish(number)
 		c.respond(kindRead, number, nil, err)
 		return nil

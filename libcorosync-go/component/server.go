@@ -124,6 +124,7 @@ type Server struct {
 	notices            *notify.Queue
 	comparison         comparison
 	commits            commitTimer
+	abandoned          int // among the sessions
 
 	window window
 	out    *outbox.Queue
@@ -211,6 +212,7 @@ func (s *Server) run(ctx context.Context) error {
 		s.storage.writers.Go(func() { end(s.runLog(life)) })
 	}
 	background.Go(func() { s.monitor(life) })
+	go s.storage.countDiverged(life)
 	go s.followSettings(life, config)
 	go func() {
 		end(fmt.Errorf("component %s: lost the connection to the daemon: %w", s.Name, group.Run(life)))

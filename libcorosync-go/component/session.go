@@ -30,6 +30,7 @@ type session struct {
 	number uint64
 	// stateless says that it only transfers a backup, and so outlives the history. The server's mutex guards it.
 	stateless bool
+	abandoned bool // under that mutex too
 
 	mu      sync.Mutex // guards the next ones
 	wake    sync.Cond
@@ -119,7 +120,10 @@ func (s *Server) handshake(ctx context.Context, conn *net.UnixConn, in *bufio.Re
 func (s *Server) enter(c *session) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.sessions) >= maxSessions {
+	if s.stopped {
+		return ErrLost
+	}
+	if len(s.sessions)-s.abandoned >= maxSessions {
 		return fmt.Errorf("client limit of %d reached", maxSessions)
 	}
 	if s.sessions[c.number] != nil {
@@ -148,7 +152,7 @@ func (c *session) requests(in *bufio.Reader) error {
 				return err
 			}
 			s.mu.Lock()
-			if err := s.core.Rejection(); err != nil {
+			if err := s.rejection(); err != nil {
 				c.finish(number)
 				c.write(frame(kindRefused, number, refusal(err)))
 			} else {
@@ -282,6 +286,7 @@ func (c *session) end() {
 // its side.
 func (c *session) leave(err error) {
 	s := c.server
+	c.abandon()
 	c.mu.Lock()
 	if c.closing = true; err != nil && !isEnd(err) {
 		c.ended = true
@@ -298,7 +303,9 @@ func (c *session) leave(err error) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.sessions, c.number)
+	if delete(s.sessions, c.number); c.abandoned {
+		s.abandoned--
+	}
 	if c.changed && !c.moved {
 		s.machine.Leave(c.number)
 	}

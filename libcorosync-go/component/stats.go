@@ -49,6 +49,7 @@ func (s *Server) stats() string {
 	text := fmt.Appendf(nil, "serving=%d fencing=%d durable=%d members=%d lag=%d differing=%d comparisons=%d",
 		bit[s.machine.Serving()], bit[s.core.FencingReason() != ""], bit[s.durable], s.nodeCount(), s.machine.Lag(),
 		len(s.comparison.Differing()), s.comparison.Comparisons())
+	text = fmt.Appendf(text, " diverged=%d", s.storage.diverged.Load())
 	if size, known := s.comparison.Size(); known {
 		text = fmt.Appendf(text, " bytes=%d", size)
 	}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -29,6 +30,7 @@ type storage struct {
 	dir      *store.Dir    // nil if there is none
 	previous chan struct{} // closed when the last call of replica.Store has completed
 	writers  sync.WaitGroup
+	diverged atomic.Int64
 
 	cluster   string     // its name, for backups
 	restoring sync.Mutex // held for a whole restore

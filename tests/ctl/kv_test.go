@@ -16,9 +16,9 @@ const (
 	gap      = 8
 )
 
-// newKVCluster returns three nodes whose daemons have their services beside them.
-func newKVCluster(t *testing.T) cluster {
-	c, dir := newMachines(t, netns.Options{Nodes: 3, Listed: 3}), t.TempDir()
+// newKVCluster returns nodes whose daemons have their services beside them.
+func newKVCluster(t *testing.T, opt netns.Options) cluster {
+	c, dir := newMachines(t, opt), t.TempDir()
 	netns.Install(t, dir, netns.BuildGo(t, "daemon/cmd/corosync"), netns.BuildGo(t, "libcorosync-go/cmd/corosync-plugin"))
 	for _, n := range c.Nodes {
 		n.Daemon.Path = filepath.Join(dir, "corosync")
@@ -36,7 +36,7 @@ func (c cluster) awaitLine(id int, file, pattern string) {
 }
 
 func TestKVCommands(t *testing.T) {
-	c := newKVCluster(t)
+	c := newKVCluster(t, netns.Options{Nodes: 3, Listed: 3})
 	for i, step := range []struct {
 		code       int
 		args, want string
@@ -62,7 +62,7 @@ func TestKVCommands(t *testing.T) {
 		{done, "delete --prefix a/", `^2\n$`},
 		{done, "delete a/1", `^0\n$`},
 		{notFound, "get a/1 --json", `"outcome":"not-found"`},
-		{gap, "watch --after 8", "only after 0 to 7"},
+		{gap, "watch --after 08 --timeout 90", "whose latest is 7"},
 		{done, "disable", "has stopped"},
 		{done, "enable", "is ready"},
 		{done, "status", `revision +7\n.*\nkeys +2 of`},
@@ -72,13 +72,14 @@ func TestKVCommands(t *testing.T) {
 }
 
 func TestKVUpgradeAndRestore(t *testing.T) {
-	c, cfgtool := newKVCluster(t), netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
+	c, cfgtool := newKVCluster(t, netns.Options{Nodes: 3, Listed: 3}), netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
 	c.Node(2).Spawn("watch", c.argv("exec >/run/watch 2>&1; corosyncctl kv watch --after 0; echo status $?")...)
 	c.Node(2).Spawn("owner", c.argv("exec >/run/owner 2>&1; corosyncctl kv put --session owner x; echo status $?")...)
 	c.awaitLine(2, "watch", "owner")
 	c.sh(2, done, cfgtool+" --replace corosync_kv && "+cfgtool+" --replace")
 	c.ctl(1, done, "kv put kept 1")
 	c.ctl(3, done, "kv get owner --json", `"session":true`)
+	c.ctl(1, refused, "snapshot save kv /run/backup", "on this node: corosync_kv")
 	c.ctl(1, done, "snapshot save corosync_kv /run/backup")
 	c.ctl(1, done, "kv delete kept")
 	c.awaitLine(2, "watch", "delete")
@@ -89,4 +90,31 @@ func TestKVUpgradeAndRestore(t *testing.T) {
 	c.sh(2, done, "cat /run/watch", `^1\tput\towner\tx\n2\tput\tkept\t1\n3\tdelete\tkept\n.*gap.*\nstatus 8\n$`)
 	c.ctl(3, done, "kv list", `^kept\t1\n$`)
 	c.ctl(3, done, "kv put kept 2", `^\d{18,}\n$`)
+}
+
+// Both sides use revision 2. The loser's watch ends, and its state is reported and can be restored.
+func TestKVSplitBrain(t *testing.T) {
+	c := newKVCluster(t, netns.Options{Nodes: 2, Listed: 2, QuorumText: "two_node: 1\n"})
+	c.ctl(1, done, "kv put side both")
+	for _, n := range c.Nodes {
+		n.Spawn("watch", c.argv("exec >/run/watch 2>&1; corosyncctl kv watch --after 0; echo status $?")...)
+		c.awaitLine(n.ID, "watch", "both")
+	}
+	c.Partition([]int{1}, []int{2})
+	for _, n := range c.Nodes {
+		c.WaitRing(timeout, n.ID)
+		c.ctl(n.ID, done, "kv put side "+n.Name, `^2\n$`)
+		c.awaitLine(n.ID, "watch", n.Name)
+	}
+	c.Heal()
+	c.sh(1, done, "until corosync-status --check | grep history-diverged; do sleep 0.5; done")
+	loser := c.Node(1)
+	if c.ctl(1, done, "kv get side") == loser.Name {
+		loser = c.Node(2)
+	}
+	c.awaitLine(loser.ID, "watch", "status 8")
+	c.sh(loser.ID, done, "mv /var/lib/corosync/services/*/diverged-*.snapshot /run")
+	c.ctl(loser.ID, done, "snapshot restore corosync_kv /run/diverged-*")
+	c.ctl(3-loser.ID, done, "kv get side", loser.Name)
+	c.sh(1, done, "while corosync-status --check | grep history-diverged; do sleep 0.5; done")
 }

@@ -71,6 +71,12 @@ func (d *Dir) SetAside(snapshot io.Reader) (string, error) {
 	return d.save("diverged", "snapshot", snapshot)
 }
 
+// CountSetAside returns the number of those files.
+func (d *Dir) CountSetAside() int {
+	names, _ := fs.Glob(os.DirFS(d.path), "diverged-*.snapshot") // the pattern is valid
+	return len(names)
+}
+
 // SetAsideChanges writes changes to a new file, and returns its path.
 func (d *Dir) SetAsideChanges(changes io.Reader) (string, error) {
 	return d.save("diverged", "changes", changes)

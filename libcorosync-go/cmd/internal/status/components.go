@@ -19,6 +19,7 @@ type Component struct {
 	Failure   string  `json:"failure"`
 	Restarts  uint64  `json:"restarts"`
 	Differing uint64  `json:"differing"` // nodes with a different replica
+	Diverged  uint64  `json:"diverged"`  // snapshots that were set aside
 	Durable   *bool   `json:"durable"`
 	Bytes     *uint64 `json:"bytes"`
 	Commit    *uint64 `json:"commit_us"`
@@ -57,7 +58,7 @@ func (n *Node) component(name string) Component {
 	}
 	x := Component{
 		Name: name, Node: n.ID, State: text("state"), Failure: text("failure"), Restarts: number(text("restarts")), Differing: number(text("differing")),
-		Bytes: optional("bytes"), Commit: optional("commit_us"), Lag: optional("lag"), Lease: optional("lease_ms"),
+		Bytes: optional("bytes"), Commit: optional("commit_us"), Lag: optional("lag"), Lease: optional("lease_ms"), Diverged: number(text("diverged")),
 	}
 	if durable := text("durable") != "0"; text("durable") != "" {
 		x.Durable = &durable
@@ -73,6 +74,11 @@ func (c *Cluster) checkComponents(add adder) {
 			add("service-failed", []uint32{x.Node}, fmt.Sprintf("service %s on %s %s", name, c.names(nodes), printable(x.Failure)),
 				"Its clients there are not served.",
 				"The corosync log has its standard error. To run another executable, use corosync-cfgtool --replace "+name+" FILE.")
+		}
+		if x.Diverged > 0 {
+			add("history-diverged", []uint32{x.Node}, fmt.Sprintf("service %s on %s has set a diverged state aside", name, c.name(x.Node)),
+				"The service continues without changes that this node had applied.",
+				"Examine diverged-*.snapshot in its directory below services/ with corosyncctl snapshot inspect, and then move the file away.")
 		}
 		// With one deviating replica, all others report a difference too, but only from one node.
 		if x.Differing > 0 && len(c.nodesWith(x.Name, func(o *Component) bool { return o.Differing > x.Differing })) == 0 {
