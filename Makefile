@@ -38,6 +38,9 @@ TAGS        ?=
 # The version of Go's cryptographic module: the validated one, if the toolchain has it. It excludes the tag purego.
 FIPS_MODULE ?= $(or $(GOFIPS140),$(if $(and $(wildcard $(shell $(GO) env GOROOT)/lib/fips140/certified.txt),$(if $(findstring purego,$(TAGS) $(GOFLAGS)),,yes)),certified,off))
 LDFLAGS     ?=
+# In a git work tree, the go command records the commit itself.
+COMMIT      ?= $(if $(wildcard packaging/source-info),$(shell packaging/version commit))
+COMMIT_FLAG := $(if $(COMMIT),-X github.com/corosync-go/corosync/libcorosync-go/version.commit=$(COMMIT))
 
 # That file begins with targets of its own.
 .DEFAULT_GOAL := all
@@ -58,7 +61,7 @@ check-arch:
 
 build-go: check-arch
 	@mkdir -p $(BUILDDIR)
-	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$$(echo urfave_cli_no_docs $(TAGS) | tr ' ' ,)" -ldflags "$(LDFLAGS)" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
+	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$$(echo urfave_cli_no_docs $(TAGS) | tr ' ' ,)" -ldflags "$(strip $(LDFLAGS) $(COMMIT_FLAG))" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
 	@for n in $(LINKS); do ln -sf corosync-tools $(BUILDDIR)/$$n || exit 1; done
 
 include tests/tests.mk

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/fence"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // help has the layout that packaging/completion/corosync reads.
@@ -29,12 +30,14 @@ Options:
   --output {text|json}  format of status, fence and confirm (default text)
   --timeout DURATION    give up waiting after this time, such as 90s (default: never)
   --help                print this help
+  --version             print the version of corosync-go
 
 See corosync-fence(8).
 `
 
 // Main runs the command. It exits the process after an error.
 func Main() {
+	version.HandleFlag("corosync-fence")
 	agent.Supervise()
 	usageError := func(_ *cli.Context, err error, _ bool) error { return fmt.Errorf("%w; see corosync-fence --help", err) }
 	app := &cli.App{

@@ -9,6 +9,7 @@ the *.lcrso files there instead of using the built-in SA Forum implementation.
 
 Options:
   -h, --help   print this help
+  --version    print the version of corosync-go
 
 See corosync-plugin(8).
 `

@@ -11,10 +11,12 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/kv"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // Main runs the command. It exits the process after an error.
 func Main() {
+	version.HandleFlag("corosync-plugin")
 	if args := os.Args[1:]; slices.Contains(args, "--help") || slices.Contains(args, "-h") {
 		fmt.Print(help)
 		return

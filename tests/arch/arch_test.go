@@ -33,7 +33,7 @@ var layers = []struct {
 }{
 	{paths: []string{"lcr"}, among: true}, // the registry and the hand-over codec
 	{paths: []string{"daemon/handover"}},  // deprecated
-	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi", "libcorosync-go/braceconf", "libcorosync-go/getopt"}},
+	{paths: []string{"libcorosync-go/cserr", "libcorosync-go/cabi", "libcorosync-go/braceconf", "libcorosync-go/getopt", "libcorosync-go/version"}},
 	{paths: []string{"libcorosync-go/ipcmsg", "libcorosync-go/ring", "libcorosync-go/shm", "libcorosync-go/internal", "libcorosync-go/component/hostio/pack"}, among: true},
 	{paths: []string{"libcorosync-go/qbipc", "libcorosync-go/coroipc", "libcorosync-go/lookup"}},
 	{paths: []string{"libcorosync-go/conn"}},

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
@@ -18,7 +19,7 @@ var builtInFlags = map[string][]string{
 	"corosync-exporter": {"-h", "-v", "--version"},
 	"corosync-lab":      {"-h"},
 	"corosync-plugin":   {"-h"},
-	"corosync-status":   {"-h"},
+	"corosync-status":   {"-h", "-v"},
 	"corosync-vqsim":    {"-h"},
 }
 
@@ -77,7 +78,7 @@ func documented(help string) []string {
 
 // parsed returns the options of a command by subcommand. Those under "" are valid with all subcommands.
 func parsed(entries []string, command string) map[string][]string {
-	options := map[string][]string{"": append([]string{"--help"}, builtInFlags[command]...)}
+	options := map[string][]string{"": append([]string{"--help", "--version"}, builtInFlags[command]...)}
 	for _, entry := range entries {
 		words := strings.Fields(strings.TrimSuffix(entry, " VALUE"))
 		switch {
@@ -104,6 +105,9 @@ func TestHelpAndCompletion(t *testing.T) {
 	c := buildCommands(t, workingTree(t))
 	entries := commandLines(t, c.tree)
 	for _, p := range c.programs(t) {
+		if out := c.run(t, filepath.Join(c.bin, p.name), "--version"); !strings.Contains(out, " "+version.Number()) {
+			t.Errorf("%s --version: %s", p.name, out)
+		}
 		if p.name == "corosyncctl" {
 			continue // has nested commands, which daemon/internal/ctl compares with its help and completion
 		}

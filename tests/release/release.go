@@ -21,6 +21,11 @@ const (
 	Latest = Third
 )
 
+// Number returns the version number of a released commit.
+func Number(commit string) string {
+	return map[string]string{First: "0.1.0", Second: "0.2.0", Third: "0.3.0"}[commit]
+}
+
 // All returns the releases, oldest first.
 func All() []string { return []string{First, Second, Third} }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 const usage = `Usage: corosync-vqsim [OPTION]...
@@ -19,6 +20,7 @@ Options:
   -o FILE      write the nodes' reports to FILE instead of standard output
   -n           print each report as it arrives, not all states after each command
   -h, --help   print this help
+  --version    print the version of corosync-go
 
 See corosync-vqsim(8).
 `
@@ -41,6 +43,7 @@ func parse(args []string) (o options, ok bool) {
 }
 
 func main() {
+	version.HandleFlag("corosync-vqsim")
 	o, ok := parse(os.Args[1:])
 	if !ok {
 		fmt.Print(usage)

@@ -14,6 +14,7 @@ const (
 
 var longOptions = []getopt.Long{
 	{Name: "help", Short: helpOption}, {Name: "convert", Short: convertOption}, {Name: "serve-confdb", Short: confdbOption},
+	{Name: "version", Short: 'v'},
 }
 
 const help = `Usage: corosync [OPTION]...
@@ -26,7 +27,8 @@ Options:
   -l FILE      use this PID lock file (default ` + server.LockPath + `)
   -f           run in the foreground
   -t           test the configuration and exit
-  -v           print the version and built-in features, and exit
+  -v, --version
+               print the version and built-in features, and exit
       --convert
                print a configuration of corosync 1 or 2, or with SCTP links,
                converted for this daemon; the operands become its nodelist

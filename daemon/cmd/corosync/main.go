@@ -16,9 +16,6 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 
-// commit is set by the linker where the source has no repository beside it.
-var commit string
-
 const usage = `usage:
         -c     : Corosync config file path.
         -l     : Corosync pid lock file path.
@@ -45,7 +42,6 @@ func main() {
 		os.Exit(server.ExitUsage)
 	}
 	stwguard.Start(server.MaxRuntimeStall)
-	server.Commit = commit
 	os.Exit(run(os.Args, os.Stdout, os.Stderr))
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/guardian"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // asDaemon makes the test binary run as the program: tests of exit codes,
@@ -56,7 +57,7 @@ func TestOptions(t *testing.T) {
 		code   int
 	}{
 		{[]string{"-h"}, "corosync: invalid option -- 'h'\n" + usage, 1},
-		{[]string{"--version"}, "corosync: invalid option -- '-'\n" + usage, 1},
+		{[]string{"--verbose"}, "corosync: invalid option -- '-'\n" + usage, 1},
 		{[]string{"-c"}, "corosync: option requires an argument -- 'c'\n" + usage, 1},
 		{[]string{"-fx"}, "corosync: invalid option -- 'x'\n" + usage, 1},
 		{[]string{"-t", "-c", none}, unreadable, 8},
@@ -73,7 +74,7 @@ func TestOptions(t *testing.T) {
 		}
 	}
 	stdout, stderr, code := program(t, "-v", "-x")
-	if code != 0 || stderr != "" || !strings.HasPrefix(stdout, "Corosync Cluster Engine, version '3.2.0'\nThis is corosync-go, a drop-in Go implementation of that release; commit ") {
+	if code != 0 || stderr != "" || !strings.HasPrefix(stdout, "Corosync Cluster Engine, version '3.2.0'\nThis is corosync-go "+version.Number()) {
 		t.Errorf("-v: %d %q %q", code, stdout, stderr)
 	}
 	for _, line := range []string{

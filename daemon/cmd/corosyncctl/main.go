@@ -9,9 +9,11 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/internal/ctl"
 	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 func main() {
+	version.HandleFlag("corosyncctl")
 	if err := fips.FollowKernel(); err != nil {
 		fmt.Fprintln(os.Stderr, "corosyncctl:", err)
 		os.Exit(1)

@@ -12,7 +12,7 @@ func (s *session) app() *cli.App {
 	app := &cli.App{
 		Name: "corosyncctl", HelpName: "corosyncctl", Usage: "create and change a Corosync cluster",
 		Description: "Run 'init' on the first node. For each further node, run 'invite' on a member, and the\n" +
-			"command that it prints on the new node. See corosyncctl(8).",
+			"command that it prints on the new node. --version prints the release. See corosyncctl(8).",
 		Writer: s.stdout, ErrWriter: s.stderr, HideVersion: true,
 		Flags: []cli.Flag{jsonFlag()}, Action: missingCommand, OnUsageError: usageError, ExitErrHandler: func(*cli.Context, error) {},
 	}

@@ -30,6 +30,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/driver"
 	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // server is the running daemon.
@@ -149,7 +150,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	s.node, err = node.New(cfg, db, node.Env{
 		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: generator, Store: store,
 		Diagnosis: &node.Diagnosis{
-			Marker: runMarker(lockFile), Version: version + " (" + source() + ")",
+			Marker: runMarker(lockFile), Version: version.String(),
 			Inspect: (&health.Monitor{
 				DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store),
 				PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/health"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // Settings are those of the command line.
@@ -75,7 +76,7 @@ func Start(s Settings, stdout, stderr io.Writer) int {
 			log.Warningf("%s", w)
 		}
 		if !s.Test {
-			log.Noticef("Corosync Cluster Engine %s starting up", version)
+			log.Noticef("Corosync Cluster Engine %s starting up", version.Upstream())
 			log.Infof("Corosync built-in features:%s", features)
 			if mode := fips.Describe(); mode != "" {
 				log.Noticef("%s", mode)

@@ -16,6 +16,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/lcr/handover"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // lineEnv tells a program that it is to take the place of the daemon at the other end of a descriptor.
@@ -169,10 +170,10 @@ func (s *server) takeOver(from *predecessor, state *handover.State) error {
 	from.line = nil
 	time.AfterFunc(garbageRest, func() { debug.SetGCPercent(s.gcPercent) })
 	s.sys.Quiet(false)
-	s.log.Noticef("Corosync Cluster Engine %s (commit %s) has taken over from the previous process", version, source())
+	s.log.Noticef("Corosync Cluster Engine %s has taken over from the previous process: corosync-go %s", version.Upstream(), version.String())
 	s.settling = true
 	s.report(keyServices, servicesUpgrading)
-	s.replaced(fmt.Sprintf("done: process %d, version %s, commit %s", os.Getpid(), version, source()))
+	s.replaced(fmt.Sprintf("done: process %d, version %s", os.Getpid(), version.String()))
 	go before.follow(s) // ends with the old process
 	return nil
 }

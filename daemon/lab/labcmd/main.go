@@ -15,6 +15,7 @@ import (
 	"time"
 
 	cluster "github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 const usage = `Usage: corosync-lab [--name NAME] COMMAND [ARGUMENT]...
@@ -61,6 +62,7 @@ Network commands:
 Options:
   --name NAME             select one of several clusters (default lab)
   -h, --help              print this help
+      --version           print the version of corosync-go
 `
 
 // request is a command on its way to the keeper.
@@ -104,6 +106,7 @@ var commands = []string{"up", "status", "shell", "run", "logs", "kill", "stop", 
 
 // Main runs the command and exits the process.
 func Main() {
+	version.HandleFlag("corosync-lab")
 	switch {
 	case filepath.Base(os.Args[0]) == filepath.Base(cluster.AgentPath):
 		if err := cluster.FenceAgent(os.Stdin, os.Stdout); err != nil {

@@ -16,13 +16,14 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 func main() {
 	app := &cli.App{
 		Name:            "corosync-exporter",
 		Usage:           "export corosync metrics to Prometheus",
-		Version:         tool.Version,
+		Version:         version.String(),
 		HideHelpCommand: true,
 		Flags: []cli.Flag{
 			&cli.StringFlag{

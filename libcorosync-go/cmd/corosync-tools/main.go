@@ -12,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keygen"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/quorumtool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // commands has the names of TOOL_NAMES in the Makefile.
@@ -38,6 +39,7 @@ Available commands:
 
 Options:
   --help        print this help
+  --version     print the version of corosync-go
 
 See corosync-tools(8).
 `
@@ -51,6 +53,7 @@ func main() {
 	case len(args) == 2 && (args[1] == "--help" || args[1] == "-h"):
 		fmt.Print(help)
 	default:
+		version.HandleFlag("corosync-tools")
 		fmt.Fprintf(os.Stderr, "corosync-tools: neither the name %q nor the first argument selects a tool\n\n%s", args[0], help)
 		os.Exit(tool.Failure)
 	}

@@ -6,6 +6,7 @@ is not running, print the last dump that it wrote.
 
 Options:
       --help   print this help
+  --version    print the version of corosync-go
 
 See corosync-blackbox(8).
 `

@@ -34,6 +34,7 @@ Other options:
   -r                           ignored; accepted for compatibility
   -h                           print upstream's usage text
       --help                   print this help
+      --version                print the version of corosync-go
 
 See corosync-cfgtool(8).
 `

@@ -10,6 +10,7 @@ Options:
       --output {text|json}   output format; see corosync_json(7)
   -h                         print upstream's usage text
       --help                 print this help
+      --version              print the version of corosync-go
 
 See corosync-cpgtool(8).
 `

@@ -16,6 +16,7 @@ Options:
   -n             do not resolve node addresses to names
   -h             print upstream's usage text
       --help     print this help
+      --version  print the version of corosync-go
 
 See corosync-notifyd(8).
 `

@@ -29,6 +29,7 @@ Other options:
   -V                         print the version
   -h                         print upstream's usage text
       --help                 print this help
+      --version              print the version of corosync-go
 
 See corosync-quorumtool(8).
 `

@@ -21,6 +21,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 )
 
@@ -32,6 +33,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 	return &cli.App{
 		Name:            "corosync-status",
 		Usage:           "show the membership, quorum, links and health of the whole cluster",
+		Version:         version.String(),
 		Writer:          stdout,
 		ErrWriter:       stderr,
 		HideHelpCommand: true,

@@ -16,10 +16,11 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 // Version is the corosync release whose tools these are drop-ins for.
-const Version = "3.2.0"
+var Version = version.Upstream()
 
 // Env is the surroundings of a tool.
 type Env struct {
@@ -47,6 +48,7 @@ const (
 // Main runs a tool with the surroundings of the process and exits with its result. The tool reads its options itself, with
 // getopt, since scripts rely on the habits of the C library.
 func Main(name, usage string, run func(context.Context, *Env) int) {
+	version.HandleFlag(name)
 	code := Success
 	app := &cli.App{
 		Name:            name,
