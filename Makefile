@@ -21,14 +21,14 @@ DAEMON      := daemon/cmd/corosync
 CTL         := daemon/cmd/corosyncctl
 SERVICES    := lcr/cmd/corosync-plugin lcr/cmd/corosync-fence
 # These are symbolic links to corosync-tools.
-TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool)
+TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool xmlproc)
 TOOLS       := $(filter-out $(addprefix %/,$(notdir $(SERVICES)) $(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
 LAB         := daemon/cmd/corosync-lab
 PROGRAMS    := $(DAEMON) $(CTL) $(SERVICES) $(SIMULATOR) $(LAB) $(TOOLS)
 LINKS       := $(if $(filter %/corosync-tools,$(PROGRAMS)),$(TOOL_NAMES))
 # These go to bin, everything else to sbin.
-IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab
+IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab corosync-xmlproc
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
 CLIENT_LIBS := cpg cmap quorum votequorum cfg sam confdb evs pload coroipcc logsys corosync_common SaClm SaCkpt SaLck SaEvt SaMsg SaTmr SaAmf cman
 API_VERSION ?= 3.2.0
@@ -101,6 +101,7 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 	@t=$(DESTDIR)$(SYSCONFDIR)/default/corosync-notifyd; [ -e $$t ] || $(INSTALL) -D -m 0644 packaging/etc/notifyd $$t
 	@t=$(DESTDIR)$(SYSCONFDIR)/dbus-1/system.d/corosync-signals.conf; [ -e $$t ] || $(INSTALL) -D -m 0644 packaging/etc/corosync-signals.conf $$t
 	@$(INSTALL) -D -m 0644 packaging/etc/COROSYNC-MIB.txt $(DESTDIR)$(PREFIX)/share/snmp/mibs/COROSYNC-MIB.txt
+	@$(INSTALL) -D -m 0644 packaging/augeas/corosync.aug $(DESTDIR)$(PREFIX)/share/augeas/lenses/corosync.aug
 	@for f in packaging/monitoring/dashboard.json packaging/monitoring/alerts.yml; do \
 	  $(INSTALL) -D -m 0644 $$f $(DESTDIR)$(PREFIX)/share/corosync/monitoring/$$(basename $$f) || exit 1; done
 	@for m in $(wildcard packaging/man/*.[1-8]); do $(INSTALL) -D -m 0644 $$m $(DESTDIR)$(MANDIR)/man$${m##*.}/$$(basename $$m) || exit 1; done

@@ -272,6 +272,8 @@ fi
 /usr/sbin/corosync*
 /usr/bin/corosync-blackbox
 /usr/bin/corosync-lab
+/usr/bin/corosync-xmlproc
+/usr/share/augeas/lenses/corosync.aug
 /usr/lib/systemd/system/corosync*.service
 /usr/share/snmp/mibs/COROSYNC-MIB.txt
 /usr/share/bash-completion/completions/corosync*

@@ -78,7 +78,10 @@ func documented(help string) []string {
 
 // parsed returns the options of a command by subcommand. Those under "" are valid with all subcommands.
 func parsed(entries []string, command string) map[string][]string {
-	options := map[string][]string{"": append([]string{"--help", "--version"}, builtInFlags[command]...)}
+	options := map[string][]string{"": append([]string{"--help"}, builtInFlags[command]...)}
+	if command != "corosync-keygen" { // whose --help is upstream's text
+		options[""] = append(options[""], "--version")
+	}
 	for _, entry := range entries {
 		words := strings.Fields(strings.TrimSuffix(entry, " VALUE"))
 		switch {

@@ -18,7 +18,7 @@ packages=(
     gcc libc6-dev make valgrind iproute2 nftables util-linux procps mandoc groff man-db
     corosync libcpg-dev libcmap-dev libcfg-dev libquorum-dev libvotequorum-dev
     libsam-dev libcorosync-common-dev libqb-dev libqb-tools dbus-daemon dbus-bin
-    prometheus git libnss-systemd libnss-myhostname qemu-user spin
+    prometheus git libnss-systemd libnss-myhostname qemu-user spin augeas-tools
 )
 if [ "${1:-}" != minimal ]; then
     packages+=(
@@ -32,7 +32,7 @@ if [ "${1:-}" != minimal ]; then
     )
 fi
 if [ "${1:-}" = long ]; then
-    packages+=(rpm createrepo-c qemu-system-{x86,arm,ppc,misc} qemu-utils cpio kmod etcd-server)
+    packages+=(rpm createrepo-c gnupg qemu-system-{x86,arm,ppc,misc} qemu-utils cpio kmod etcd-server)
 fi
 
 missing=()

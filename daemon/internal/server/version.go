@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -11,12 +12,13 @@ import (
 )
 
 // features are optional parts built in, each with a blank before it.
-const features = " monitoring watchdog systemd unencrypted udpu read_only"
+const features = " monitoring watchdog augeas systemd xmlconf nozzle unencrypted udpu read_only"
 
 // ShowVersion writes the output of corosync -v.
 func ShowVersion(w io.Writer) {
 	_, _ = fmt.Fprintf(w, "Corosync Cluster Engine, version '%s'\n", version.Upstream())
-	_, _ = fmt.Fprintf(w, "This is corosync-go %s, a drop-in Go implementation of that release\n", version.String())
+	_, _ = fmt.Fprintf(w, "This is corosync-go %s, a drop-in Go implementation of that release; commit %s\n",
+		version.Number(), cmp.Or(version.Commit(), "unknown"))
 	_, _ = fmt.Fprintf(w, "\nBuilt-in features:%s\n", features)
 	_, _ = fmt.Fprintf(w, "Available crypto models: %s\n", strings.Join(config.Values("totem.crypto_model"), " "))
 	_, _ = fmt.Fprintf(w, "Available crypto ciphers: %s\n", strings.Join(config.Values("totem.crypto_cipher"), " "))

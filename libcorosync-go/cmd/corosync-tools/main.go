@@ -12,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/keygen"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/quorumtool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/xmlproc"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
@@ -23,11 +24,12 @@ var commands = map[string]func(){
 	"cpgtool":    cpgtool.Main,
 	"keygen":     keygen.Main,
 	"quorumtool": quorumtool.Main,
+	"xmlproc":    xmlproc.Main,
 }
 
 // help has the layout that packaging/completion/corosync reads.
 const help = `Usage: corosync-tools COMMAND [ARGUMENT]...
-Run one of six tools. A link or copy named corosync-COMMAND runs that tool.
+Run one of these tools. A link or copy named corosync-COMMAND runs that tool.
 
 Available commands:
   blackbox      dump and print the daemon's flight recorder
@@ -36,6 +38,7 @@ Available commands:
   cpgtool       display process groups and their members
   keygen        generate the key for cluster traffic
   quorumtool    set and display quorum settings
+  xmlproc       convert corosync.xml to corosync.conf
 
 Options:
   --help        print this help

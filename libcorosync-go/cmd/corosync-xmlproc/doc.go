@@ -1,0 +1,2 @@
+// Command corosync-xmlproc: see package xmlproc.
+package main
