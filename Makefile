@@ -48,7 +48,7 @@ include libcorosync-go/shim/libs.mk
 
 export CGO_ENABLED ?= 0
 
-.PHONY: all build lint pkgconfig install demo package clean help
+.PHONY: all build lint pkgconfig install demo package release clean help
 
 all: build
 
@@ -121,6 +121,9 @@ demo: build ## run a three-node cluster on this machine for half a minute; no ro
 
 package: ## build debs, rpms and apt and dnf repositories in dist/ (FORMAT=deb or rpm: one format; ARCH="amd64 arm64 ppc64le s390x": those architectures; GPG_KEY=name: sign them)
 	packaging/packages all
+
+release: ## build repositories, tarballs, the source archive, checksums and bills of materials in dist/release (GPG_KEY=name: sign them; ARCH: fewer architectures)
+	packaging/release
 
 clean: ## remove build/ and dist/
 	rm -rf $(BUILDDIR) dist

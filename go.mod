@@ -7,6 +7,7 @@ godebug fips140=off
 
 require (
 	charm.land/bubbletea/v2 v2.2.0
+	github.com/CycloneDX/cyclonedx-go v0.12.0
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/aymanbagabas/go-udiff v0.4.2
 	github.com/charmbracelet/x/ansi v0.12.0

@@ -82,8 +82,8 @@ for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
 func nextRelease(t *testing.T) string {
 	dir := t.TempDir()
 	harness.Run(t, "bash", "-ec", `cd ../..; git ls-files -coz --exclude-standard | tar c --null --ignore-failed-read -T - | tar x -C "$0"
-export SOURCE_DATE_EPOCH=$(date +%s) COMMIT=next
-cd "$0"; git init -q; packaging/packages deb; packaging/packages repo`, dir)
+printf '%s\n' 'commit next' "count $(($(packaging/version count) + 1))" "time $(date +%s)" >"$0/packaging/source-info"
+cd "$0"; packaging/packages deb; packaging/packages repo`, dir)
 	return dir + "/dist/apt"
 }
 

@@ -94,7 +94,7 @@ func TestMaintainerScripts(t *testing.T) {
 		{"policy allows", postinst, upgrade, "mock policy-rc.d 'exit 104'", daemon, "without a restart"},
 		{"downgrade", "corosync.postrm", "upgrade 1:" + packageVersions[release.Second], "failing", daemon, reason},
 		{"downgrade without systemd", "corosync.postrm", "upgrade 1:" + packageVersions[release.Second], "sysv", daemon, "warning"},
-		{"no downgrade", "corosync.postrm", "upgrade 1:3.2.0+go20990101.000000", "", "", ""},
+		{"no downgrade", "corosync.postrm", "upgrade 1:3.2.0+gov0.4.0+1", "", "", ""},
 		{"services", plugin, upgrade, "", daemon, "plugin: openais_amf openais_ckpt openais_evt\n"},
 		{"services up to date", plugin, upgrade, "ln -sf corosync-plugin proc/8/exe", "", ""},
 		{"services fail", plugin, upgrade, "failing", daemon, reason},
