@@ -110,7 +110,7 @@ func releasedProgram(t testing.TB, pkg string) string { return release.Program(t
 // TestDelayLoad measures latency while every node sends, and safe delivery, beside the latest release.
 func TestDelayLoad(t *testing.T) {
 	s := delaySettings(t)
-	client, tab := newDelayClient(t, s), table{heads: [2]string{release.Latest, "current"}}
+	client, tab := newDelayClient(t, s), table{heads: [2]string{release.Number(release.Latest), "current"}}
 	released := netns.Daemon{Name: "go", Path: releasedProgram(t, daemonPackage)}
 	pool := func(nodes [][]float64) []float64 { return slices.Concat(nodes...) }
 	slowest := func(nodes [][]float64) float64 { return slices.Max(each(nodes, median)) }
@@ -136,7 +136,7 @@ func TestDelayLoad(t *testing.T) {
 func TestDelayDurable(t *testing.T) {
 	s := delaySettings(t)
 	requireDisk(t)
-	tab := table{heads: [2]string{release.Latest, "current"}, peer: diskDescription()}
+	tab := table{heads: [2]string{release.Number(release.Latest), "current"}, peer: diskDescription()}
 	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
 	writes := measurement{"durable writes", func(t *testing.T, p pair, name string) {
 		tab.compareRates(t, s, name, 1, onNodes("", p[0].Nodes[2:], oldLoad, "ckpt"), onNodes("", p[1].Nodes[2:], newLoad, "ckpt"), sameMedian)

@@ -27,7 +27,8 @@
 // The tests named TestDelay... run on the networks of topology_test.go, which have delay or loss. Their latency client is
 // testdata/cpgdelay.c.
 //
-// "make bench" sets -page to docs/performance.md, which describes the method.
+// "make bench" sets -page to docs/performance.md, which describes the method. Each new table also rewrites that page's
+// summary and chart, and the table in the README.
 //
 // It answers to test/cpgbench.c of corosync, which knows no second daemon.
 package bench

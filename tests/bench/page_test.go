@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/corosync-go/corosync/tests/internal/report"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -32,12 +31,16 @@ func (tab *table) publish(t *testing.T, s settings) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	source := fmt.Sprintf("`%s`, %s, %s.\n%s.", command(t.Name()), time.Now().UTC().Format(time.DateOnly), report.Revision(), machine)
+	notes := "`" + command(t.Name()) + "`."
 	if tab.peer != "" {
-		source += "\n" + tab.peer + "."
+		notes += " " + tab.peer + "."
 	}
-	if err := report.Update(s.page, t.Name(), tab.markdown()+"\n<sub>"+source+"</sub>"); err != nil {
+	source := visibleSource(report.Revision() + ", on " + machine)
+	if err := report.Update(s.page, t.Name(), tab.markdown()+"\n<sub>"+notes+"</sub>\n"+source); err != nil {
 		t.Fatal(err)
+	}
+	if root, ok := strings.CutSuffix(s.page, pageFile); ok {
+		summarize(t, root)
 	}
 }
 
@@ -88,6 +91,8 @@ func (tab *table) markdown() string {
 		cells := []string{name, quantity(r.c), quantity(r.g), fmt.Sprintf("%.2f", r.ratio)}
 		if tab.solo {
 			cells, extremes = []string{name, quantity(r.g)}, number(r.lo)+"–"+quantity(r.hi)
+		} else if zero := number(0); number(r.c) == zero || number(r.g) == zero {
+			cells[3], extremes = "", "" // the few repetitions that counted anything would give an arbitrary ratio
 		}
 		if r.lo == r.hi {
 			extremes = ""
@@ -133,11 +138,12 @@ func TestMarkdown(t *testing.T) {
 	compared.throughput(load{name: "knet, 8 kB", bytes: 8000}, []float64{1000, 1000, 1000}, []float64{2000, 3000, 5000})
 	compared.add(controlRow, "MB/s", []float64{8}, []float64{8}, []float64{1}, 0)
 	compared.latency(load{name: "knet, latency"}, "p50", []float64{40}, []float64{20})
+	compared.throughput(load{name: "1 MB", bytes: 1e6}, []float64{0, 0, 1}, []float64{20, 20, 20})
 	solo := table{solo: true}
 	solo.addSolo("pause", "ms", []float64{3, 12, 5})
 	for want, tab := range map[string]table{
 		"|  | C | Go | ratio | range |\n|---|--:|--:|--:|--:|\n| 8 kB | 8.00 MB/s | 24.0 MB/s | 3.00 | 2.00–5.00 |\n" +
-			"| latency, p50 | 40.0 µs | 20.0 µs | 2.00 |  |\n": compared,
+			"| latency, p50 | 40.0 µs | 20.0 µs | 2.00 |  |\n| 1 MB | 0.00 MB/s | 20.0 MB/s |  |  |\n": compared,
 		"|  | Go | range |\n|---|--:|--:|\n| pause | 5.00 ms | 3.00–12.0 ms |\n": solo,
 	} {
 		if got := tab.markdown(); got != want {
@@ -181,7 +187,7 @@ func TestPublish(t *testing.T) {
 func TestPageSections(t *testing.T) {
 	want := []string{"TestEtcd", "TestFailures", "TestIdle", "TestJoin", "TestKVGrowth", "TestLargeRings", "TestLibraries/C", "TestLibraries/Go",
 		"TestLiveUpgrade", "TestProtocols", "TestReleasedServices", "TestSafeLatency", "TestSlowDisk", "TestHungDisk", "TestCatchUp",
-		"TestDelayRequests", "TestDelayThroughput", "TestDelayLoad", "TestDelayDurable", "TestDelayPacemaker", "TestDelayLocks"}
+		"TestDelayRequests", "TestDelayThroughput", "TestDelayLoad", "TestDelayDurable", "TestDelayPacemaker", "TestDelayLocks", summarySection}
 	for _, c := range comparisons {
 		want = append(want, "TestBesideC/"+c.table)
 	}

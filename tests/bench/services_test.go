@@ -142,7 +142,7 @@ func TestReleasedServices(t *testing.T) {
 	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
 	before := startServiceCluster(t, releasedProgram, false, checkpointService, "openais_lck")
 	after := startServiceCluster(t, netns.BuildGo, false, checkpointService, "openais_lck")
-	tab := table{heads: [2]string{release.Latest, "current"}}
+	tab := table{heads: [2]string{release.Number(release.Latest), "current"}}
 	for _, mode := range []string{"ckpt", "lock"} {
 		for _, clients := range []int{1, 64} {
 			if name := fmt.Sprintf("%s in memory, clients: %d", mode, clients); s.rows.MatchString(name) {

@@ -47,14 +47,14 @@ func field(text, key string) string {
 	return ""
 }
 
-// Revision names the checked-out commit. Changes under docs/ do not count as modifications, because the run makes them.
+// Revision names the checked-out commit. Changes to docs/ and the README do not count, because the run makes them.
 func Revision() string {
 	commit, err := exec.Command("git", "rev-parse", "--short", "HEAD").Output()
 	if err != nil {
 		return "unknown commit"
 	}
 	name := "commit " + strings.TrimSpace(string(commit))
-	if exec.Command("git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs").Run() != nil {
+	if exec.Command("git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs", ":/!README.md").Run() != nil {
 		name += " (modified)"
 	}
 	return name
