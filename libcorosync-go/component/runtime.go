@@ -24,7 +24,7 @@ func tuneRuntime() {
 	if os.Getenv("COROSYNC_COMPONENT") == "" {
 		return
 	}
-	// Real-time threads must not outnumber the CPUs; see docs/scheduling.md.
+	// Real-time threads must not outnumber the CPUs; see ARCHITECTURE.md.
 	if attr, err := unix.SchedGetAttr(0, 0); err == nil && attr.Priority == 0 && runtime.GOMAXPROCS(0) < minProcessors {
 		runtime.GOMAXPROCS(minProcessors)
 	}

@@ -1,5 +1,5 @@
 // Package replica keeps a state equal on all members of a process group. Each change is made on all
-// of them, in one order. docs/replication.md has the guarantees and the primary-component rule.
+// of them, in one order. docs/replication.md has the guarantees, and docs/replication-design.md the primary-component rule.
 //
 // [Machine] is the protocol. It has no clock, goroutine or connection. A host gives it what the
 // group delivers, and sends what it wants sent. Package component is such a host, over cpg.

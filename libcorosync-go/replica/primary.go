@@ -6,7 +6,7 @@ import (
 )
 
 // This file is the primary-component rule: a pure function of the reports of one round, so all members reach the same
-// result. docs/replication.md explains it, and model/primary.pml checks it.
+// result. docs/replication-design.md explains it, and model/primary.pml checks it.
 
 const (
 	// ringStep is the least by which a ring's number exceeds that of every earlier ring of its nodes.

@@ -135,12 +135,20 @@ func TestManPageReferences(t *testing.T) {
 	}
 }
 
-func TestReadmeListsEveryPage(t *testing.T) {
-	links := manual.Read(t, root+"/README.md").Links
-	for _, path := range sourceFiles(t, root+"/docs") {
-		want := manual.Link{Target: strings.TrimPrefix(path, root+"/"), Section: "Documentation", InTable: true}
-		if filepath.Ext(path) == ".md" && !slices.Contains(links, want) {
-			t.Errorf("the README's table of documentation lacks %s", want.Target)
+func TestIndexListsEveryPageOnce(t *testing.T) {
+	listed := map[string]int{}
+	for _, link := range manual.Read(t, root+"/docs/README.md").Links {
+		if link.InTable && slices.Contains([]string{"Operating", "Programming", "Internals"}, link.Section) {
+			listed[link.Target]++
 		}
+	}
+	for _, path := range sourceFiles(t, root+"/docs") {
+		name := strings.TrimPrefix(path, root+"/docs/")
+		if filepath.Ext(name) == ".md" && name != "README.md" && listed[name] != 1 {
+			t.Errorf("the tables of docs/README.md list %s %d times, want once", name, listed[name])
+		}
+	}
+	if !slices.ContainsFunc(manual.Read(t, root+"/README.md").Links, func(l manual.Link) bool { return l.Target == "docs/README.md" }) {
+		t.Error("the README does not link to docs/README.md")
 	}
 }

@@ -6,5 +6,5 @@
 // needs arbitrary threads to run before the event loop can continue, so the loop is only as well
 // protected as the lowest thread. This package therefore has no call that applies to one thread.
 //
-// docs/scheduling.md lists the rules that the daemon follows towards the runtime.
+// ARCHITECTURE.md lists the rules that the daemon follows towards the runtime.
 package sched

@@ -1,5 +1,5 @@
 // Package model holds Promela models of the primary-component rule of package replica. tests/models checks them
-// with spin. It has no API. docs/replication.md explains the rule. The next two sections describe primary.pml.
+// with spin. It has no API. docs/replication-design.md explains the rule. The next two sections describe primary.pml.
 //
 // # Properties
 //
