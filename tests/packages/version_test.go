@@ -12,8 +12,8 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-// history prints the package versions of a line of commits whose times are equal or decrease.
-const history = `(cd ../..; cp --parents packaging/version libcorosync-go/version/VERSION "$0"); cd "$0"
+// commitVersions prints the package versions of a line of commits whose times are equal or decrease.
+const commitVersions = `(cd ../..; cp --parents packaging/version libcorosync-go/version/VERSION "$0"); cd "$0"
 export GIT_CONFIG_GLOBAL=/dev/null; git init -q
 commit() { git add .; GIT_COMMITTER_DATE="$1-01-01T00:00" git -c user.name=test -c user.email=test commit -qm "$1"; packaging/version package; }
 commit 2020
@@ -22,7 +22,7 @@ for number in 9.9.0 9.10.0; do echo $number >libcorosync-go/version/VERSION; com
 
 func TestEachCommitRanksHigher(t *testing.T) {
 	harness.Require(t, "git", "dpkg")
-	versions := append([]string{packageVersions[release.Latest]}, strings.Fields(harness.Run(t, "bash", "-ec", history, t.TempDir()))...)
+	versions := append([]string{packageVersions[release.Latest]}, strings.Fields(harness.Run(t, "bash", "-ec", commitVersions, t.TempDir()))...)
 	if len(versions) != 24 || versions[1] != version.Upstream()+"+gov"+version.Number()+"+1" {
 		t.Fatal(versions)
 	}
