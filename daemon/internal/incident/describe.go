@@ -68,7 +68,7 @@ func (r *record) revise(self uint32, name namer) {
 		v := d.whyInterrupted()
 		verdicts, r.Cause, r.Summary = []verdict{v}, v.cause, r.event(name)+": "+v.phrase(name)
 	}
-	r.Nodes, r.Evidence = []uint32{}, []string{}
+	r.Nodes = []uint32{}
 	var deciding []fact
 	for _, v := range verdicts {
 		r.Nodes, deciding = append(r.Nodes, v.subjects()...), append(deciding, v.facts...)
@@ -78,11 +78,7 @@ func (r *record) revise(self uint32, name namer) {
 	others := slices.DeleteFunc(d.all, func(f fact) bool {
 		return f.Kind == factFrozen || f.Kind == factReachable && r.Cause != ipcmsg.CausePartialPartition
 	})
-	for _, f := range append(deciding, others...) {
-		if s := f.sentence(name); s != "" && len(r.Evidence) < maxEvidence && !slices.Contains(r.Evidence, s) {
-			r.Evidence = append(r.Evidence, s)
-		}
-	}
+	r.Evidence = evidence(append(deciding, others...), name)
 	if r.Basis.Trigger != "" {
 		r.Evidence = append(r.Evidence, r.Basis.Trigger)
 	}
