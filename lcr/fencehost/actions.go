@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"text/tabwriter"
 
 	"github.com/urfave/cli/v2"
 
@@ -59,7 +58,7 @@ func withService(operands int, q query) cli.ActionFunc {
 		if c.String("output") == "json" {
 			return json.NewEncoder(os.Stdout).Encode(nodes)
 		}
-		table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+		table := hostio.NewTable(os.Stdout, hostio.TerminalWidth(os.Stdout))
 		_, _ = fmt.Fprintln(table, "NODE\tNAME\tSTATE\tDETAIL") // Flush reports the error
 		for _, n := range nodes {
 			_, _ = fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", n.ID, hostio.Printable(n.Name), n.State, hostio.Printable(n.Detail))

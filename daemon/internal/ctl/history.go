@@ -7,10 +7,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 )
 
 var entryID = regexp.MustCompile(`^\d+(\.\d+)?$`)
@@ -39,7 +39,7 @@ func (s *session) history(ctx context.Context, _ []string) (err error) {
 		return err
 	}
 	var b strings.Builder
-	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	table := hostio.NewTable(&b, hostio.TerminalWidth(s.stdout))
 	_, _ = fmt.Fprintln(table, "ID\tTIME\tNODE\tCHANGE")
 	for _, e := range s.report.History {
 		summary := strings.Join(strings.Fields(e.Summary), " ")

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 )
 
 // answer is a part of what the keeper says to a request.
@@ -92,6 +94,7 @@ func (p place) command(r request, out io.Writer) (int, error) {
 		return 1, fmt.Errorf("%s is not up: create it with `%s`", p.name, p.say("up"))
 	}
 	defer conn.Close()
+	r.Width = hostio.TerminalWidth(out)
 	if err := json.NewEncoder(conn).Encode(r); err != nil {
 		return 1, err
 	}

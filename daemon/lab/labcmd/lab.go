@@ -115,7 +115,7 @@ func (l *lab) do(r request, say printf) (answer, error) {
 	}
 	switch r.Command { // those that change nothing
 	case "status":
-		return answer{Text: l.status()}, nil
+		return answer{Text: l.status(r.Width)}, nil
 	case "logs":
 		return l.logs(r), nil
 	case "shell", "run":

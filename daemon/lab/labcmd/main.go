@@ -76,7 +76,8 @@ type request struct {
 	Percent float64  `json:"percent,omitempty"`
 	Follow  bool     `json:"follow,omitempty"`
 	Argv    []string `json:"argv,omitempty"`
-	Dir     string   `json:"dir,omitempty"` // of the user
+	Dir     string   `json:"dir,omitempty"`   // of the user
+	Width   int      `json:"width,omitempty"` // of the user's terminal
 
 	Delay time.Duration `json:"delay_ns,omitempty"`
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	cluster "github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 )
 
 // scene is what the observers have reported.
@@ -132,7 +132,7 @@ func (l *lab) tell(before *scene, began time.Time, say printf) {
 }
 
 // status is the table of nodes, each with its own view, and the faults in force.
-func (l *lab) status() string {
+func (l *lab) status(width int) string {
 	if l.plan.Transport == cluster.Knet {
 		for began := time.Now(); !l.checked(began) && time.Since(began) < linksPatience; {
 			select {
@@ -145,7 +145,7 @@ func (l *lab) status() string {
 	rings, _, _ := s.rings()
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s; up for %v\n\n", l.place.name, s.summary(rings), time.Since(l.began).Round(time.Second))
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	w := hostio.NewTable(&b, width)
 	fmt.Fprintln(w, "NODE\tDAEMON\tRING\tMEMBERS\tQUORUM\tLINKS DOWN")
 	l.mu.Lock()
 	for _, n := range l.nodes {

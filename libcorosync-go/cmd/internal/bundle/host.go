@@ -21,8 +21,12 @@ func (a *Archive) AddLogs(ctx context.Context, logfile string) {
 	}
 	text, err := output(ctx, "corosync-blackbox")
 	a.addLog("blackbox.txt", blackboxRecord, text, err)
-	text, err = output(ctx, "journalctl", "--unit=corosync", "--lines=20000", "--output=short-iso-precise", "--no-pager")
+	text, err = journal(ctx, "corosync")
 	a.addLog("journal.txt", journalRecord, text, err)
+}
+
+func journal(ctx context.Context, unit string) (string, error) {
+	return output(ctx, "journalctl", "--unit="+unit, "--lines=20000", "--output=short-iso-precise", "--no-pager")
 }
 
 // AddHost adds the versions, the daemon's check of the configuration, and what the kernel reports about the network.

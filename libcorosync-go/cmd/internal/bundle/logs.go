@@ -32,6 +32,11 @@ var (
 
 // addLog adds the lines that are records, and marks the gaps between them.
 func (a *Archive) addLog(name string, record *regexp.Regexp, text string, problem error) {
+	a.addRecords(name, record, text, problem, disclose.Message)
+}
+
+// addRecords is addLog with the function that removes secrets from a record.
+func (a *Archive) addRecords(name string, record *regexp.Regexp, text string, problem error, redact func(string) string) {
 	var out strings.Builder
 	gap, total := 0, 0
 	endGap := func() {
@@ -44,7 +49,7 @@ func (a *Archive) addLog(name string, record *regexp.Regexp, text string, proble
 		// A power cut leaves NUL bytes before the next record.
 		if line = strings.Trim(line, "\x00\n"); record.MatchString(line) {
 			endGap()
-			out.WriteString(disclose.Message(line) + "\n")
+			out.WriteString(redact(line) + "\n")
 		} else {
 			gap++
 		}

@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 )
 
 // Keys of the services that run beside the daemon.
@@ -95,7 +95,7 @@ func (r *run) components(ctx context.Context) int {
 		r.WriteJSON(componentsJSON(rows, health))
 		return tool.Success
 	}
-	table := tabwriter.NewWriter(r.Stdout, 0, 8, 2, ' ', 0)
+	table := termtext.NewTable(r.Stdout, r.Width)
 	fmt.Fprintln(table, "NAME\tVERSION\tSTATE\tPROCESS\tNODES\tCLIENTS\tCHANGES\tRESTARTS")
 	for i, row := range rows {
 		row[2] = health[i].state(row[2])
@@ -106,7 +106,9 @@ func (r *run) components(ctx context.Context) int {
 	}
 	table.Flush()
 	for i, name := range names {
-		r.Sayf("%s", health[i].notes(name))
+		for note := range strings.Lines(health[i].notes(name)) {
+			r.Sayf("%s", termtext.Paragraph("", strings.TrimSuffix(note, "\n"), r.Width))
+		}
 	}
 	return tool.Success
 }

@@ -4,7 +4,7 @@ const help = `Usage: corosync-cfgtool [OPTION]...
 Show the state of links and nodes, and administer the running daemon.
 
 Status:
-  -s, --status                 show the local links and the nodes reachable on each
+  -s, --status                 show the local links and the nodes on each
   -b, --brief                  with -s, print one character per node
   -n, --nodes                  show the reachable nodes and their links
   -a, --address NODEID         print the addresses of a node
@@ -18,9 +18,9 @@ Administration:
   -H, --shutdown               shut down the local daemon cleanly
       --force                  with -H, override client vetoes;
                                with --replace, skip the check for a supervisor
-      --replace [PATH]         live upgrade of the daemon and of changed services;
+      --replace [PATH]         live upgrade of the daemon and changed services;
                                PATH defaults to the installed executable
-      --refresh                --replace, then -R if the configuration has changed
+      --refresh                --replace, then -R if corosync.conf has changed
 
 Out-of-process services:
       --load SERVICE [PATH]    start a service on this node

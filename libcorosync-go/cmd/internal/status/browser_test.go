@@ -272,7 +272,7 @@ func TestPage(t *testing.T) {
 			for i, n := range c.Nodes {
 				n.Sent = float64(10 + i + second*7%13)
 			}
-			c.Groups = []Group{{"pcmk", []Member{{1, 70}, {2, 71}}}, {"crmd", []Member{{1, 80}, {2, 81}}}}
+			c.Groups = []Group{{"pcmk", []Member{{1, 70}, {2, 71}}}, {"crmd\x00", []Member{{1, 80}, {2, 81}}}}
 			c.Components = []Component{
 				{Name: "jobs", Node: 2, State: "starting", Restarts: 2},
 				{Name: "openais_lck", Node: 1, State: "running", Durable: new(false), Commit: new(uint64(420)), Lease: new(uint64(11500))},
@@ -314,6 +314,12 @@ func TestPage(t *testing.T) {
 		news := at(60)
 		news.Nodes[0].Links[0].Latency = 777
 		b.keys(board, news)
+	}
+	var layout string
+	b.eval(`(async () => { const entry = document.querySelector("details"); entry.firstChild.click(); await look();
+		return [document.querySelector("h2").textContent, at("charts").children.length, at("groups").rows[2].cells[0].textContent, entry.open].join(); })()`, &layout)
+	if layout != "Nodes,3,crmd,true" {
+		t.Errorf("first section, charts, group name, evidence stays open: %q", layout)
 	}
 	board.take(nil, errNotRunning)
 	b.eval(`new Promise(done => { const look = () => document.body.classList.contains("stale") && document.title.startsWith("STALE")

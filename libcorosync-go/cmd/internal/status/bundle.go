@@ -33,6 +33,7 @@ func (r *runner) writeBundle(ctx context.Context, path string) (err error) {
 	b.AddConfig(conf.text, conf.err)
 	r.bundleCluster(ctx, b)
 	b.AddLogs(ctx, conf.logfile)
+	b.AddPacemaker(ctx)
 	b.AddHost(ctx)
 	return errors.Join(ctx.Err(), b.Close())
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 const componentPrefix = "stats.components."
@@ -72,8 +73,7 @@ func (c *Cluster) checkComponents(add adder) {
 		if x.Failure != "" {
 			nodes := c.nodesWith(x.Name, func(o *Component) bool { return o.Failure == x.Failure })
 			add("service-failed", []uint32{x.Node}, fmt.Sprintf("service %s on %s %s", name, c.names(nodes), printable(x.Failure)),
-				"Its clients there are not served.",
-				"The corosync log has its standard error. To run another executable, use corosync-cfgtool --replace "+name+" FILE.")
+				"Its clients there are not served.", failureAdvice(name, x.Failure))
 		}
 		if x.Diverged > 0 {
 			add("history-diverged", []uint32{x.Node}, fmt.Sprintf("service %s on %s has set a diverged state aside", name, c.name(x.Node)),
@@ -88,6 +88,23 @@ func (c *Cluster) checkComponents(add adder) {
 				"Fix the service. Then, on each node with a wrong state, unload it, move its directory below services/ away, and load it again.")
 		}
 	}
+}
+
+// failureAdvice suggests another executable only if the failure does not point to the host.
+func failureAdvice(service, failure string) string {
+	const log = "The corosync log has its standard error."
+	mentions := func(errnos ...syscall.Errno) bool {
+		return slices.ContainsFunc(errnos, func(e syscall.Errno) bool { return strings.Contains(failure, e.Error()) })
+	}
+	switch {
+	case mentions(syscall.ENOSPC, syscall.EDQUOT):
+		return "Free space on the file system that the service writes to. " + log
+	case mentions(syscall.EROFS, syscall.EIO):
+		return "Check the disk and the mount of the state directory. " + log
+	case mentions(syscall.EMFILE, syscall.ENOMEM):
+		return "Check the node's memory and the resource limits of corosync.service. " + log
+	}
+	return log + " If the executable is at fault, use corosync-cfgtool --replace " + service + " FILE."
 }
 
 func (c *Cluster) nodesWith(name string, matches func(*Component) bool) (nodes []uint32) {
@@ -107,7 +124,7 @@ func (c *Cluster) componentsTable(w io.Writer) {
 		return fmt.Sprintf(format, float64(*n)/unit)
 	}
 	heads := []string{"SERVICE", "NODE", "STATE", "RESTARTS", "DURABLE", "BYTES", "COMMIT", "LAG", "LEASE"}
-	show(w, c.Components, heads, func(x Component) []string {
+	show(c, w, c.Components, heads, func(x Component) []string {
 		durable := "-"
 		if x.Durable != nil {
 			durable = map[bool]string{true: "yes", false: "no"}[*x.Durable]

@@ -6,34 +6,12 @@ import (
 	"io"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 )
 
 // paragraph writes one text, wrapped to the terminal if there is one. Further lines are indented like the first.
 func (c *Cluster) paragraph(w io.Writer, prefix, text string) {
-	indent := strings.Repeat(" ", max(len(prefix), 2))
-	if text = printable(text); c.width > 2*len(indent) {
-		text = strings.ReplaceAll(wrap(text, c.width-len(indent)), "\n", "\n"+indent)
-	}
-	_, _ = fmt.Fprintln(w, prefix+text)
-}
-
-// wrap breaks at blanks only, so that commands and options stay whole.
-func wrap(text string, width int) string {
-	var b strings.Builder
-	column := 0
-	for i, word := range strings.Split(text, " ") {
-		switch length := ansi.StringWidth(word); {
-		case i == 0:
-			column = length
-		case column+1+length > width:
-			word, column = "\n"+word, length
-		default:
-			word, column = " "+word, column+1+length
-		}
-		b.WriteString(word)
-	}
-	return ansi.Hardwrap(b.String(), width, true)
+	_, _ = io.WriteString(w, termtext.Paragraph(prefix, printable(text), c.width))
 }
 
 func (c *Cluster) headline() string {
@@ -97,12 +75,12 @@ func (c *Cluster) softwareText(w io.Writer) {
 		return cmp.Or(n.Version, "not reported")
 	}
 	for text, nodes := range c.nodesBy(version) {
-		c.paragraph(w, "", "version "+text+": "+c.names(nodes))
+		c.paragraph(w, "", "version "+text+": "+c.memberList(nodes, ", "))
 	}
 	if d := c.Device; d != nil {
 		var states []string
 		for state, nodes := range c.nodesBy(func(n *Node) string { return n.Device }) {
-			states = append(states, state+" on "+c.names(nodes))
+			states = append(states, state+" on "+c.memberList(nodes, ", "))
 		}
 		c.paragraph(w, "", fmt.Sprintf("quorum device %s, %d vote(s): %s", strings.TrimSpace(d.Model+" "+d.Host), d.Votes, strings.Join(states, "; ")))
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 )
@@ -55,7 +57,8 @@ func (r *runner) allIncidents(ctx context.Context) (list []view.Incident, c *Clu
 	if fileErr != nil {
 		return nil, nil, fmt.Errorf("%w; %w", err, fileErr)
 	}
-	_, _ = fmt.Fprintf(r.stderr, "The daemon does not respond, so this is the history in %s. Its next start adds how it ended.\n", printable(path))
+	note := "The daemon does not respond, so this is the history in " + printable(path) + ". Its next start adds how it ended."
+	_, _ = io.WriteString(r.stderr, termtext.Paragraph("", note, termtext.Width(r.stderr)))
 	return list, nil, nil
 }
 
@@ -100,7 +103,7 @@ func parseIncidents(path string, file io.Reader) ([]view.Incident, error) {
 }
 
 // showIncidents prints the history. nodes and since, unless empty, select a part.
-func (r *runner) showIncidents(ctx context.Context, nodes []string, since time.Duration, asJSON bool) error {
+func (r *runner) showIncidents(ctx context.Context, nodes []string, since time.Time, asJSON bool) error {
 	list, c, err := r.allIncidents(ctx)
 	if err != nil {
 		return err
@@ -113,7 +116,7 @@ func (r *runner) showIncidents(ctx context.Context, nodes []string, since time.D
 		return err
 	}
 	list = slices.DeleteFunc(list, func(x view.Incident) bool {
-		return since > 0 && time.Since(x.Time) > since || len(ids) > 0 && !slices.ContainsFunc(ids, func(id uint32) bool { return involves(&x, id) })
+		return x.Time.Before(since) || len(ids) > 0 && !slices.ContainsFunc(ids, func(id uint32) bool { return involves(&x, id) })
 	})
 	if asJSON {
 		return r.encode(list, "  ")
@@ -152,13 +155,8 @@ func (c *Cluster) incidentsText(w io.Writer, list []view.Incident) {
 		}
 		c.paragraph(w, "", head)
 		c.paragraph(w, "  ", x.Summary)
-		for _, line := range x.Evidence {
+		for _, line := range slices.Concat(x.Evidence, c.returns(x)) {
 			c.paragraph(w, "    - ", line)
-		}
-		for _, d := range x.Left {
-			if d.Returned != nil && d.Returned.After(x.Time) {
-				c.paragraph(w, "    - ", fmt.Sprintf("%s was back after %s.", c.name(d.Node), duration(d.Returned.Sub(x.Time))))
-			}
 		}
 		if i > 0 {
 			_, _ = fmt.Fprintln(w)
@@ -166,9 +164,28 @@ func (c *Cluster) incidentsText(w io.Writer, list []view.Incident) {
 	}
 }
 
+// returns says when nodes came back, in one sentence for those that did so together.
+func (c *Cluster) returns(x *view.Incident) (lines []string) {
+	nodes := map[time.Duration][]uint32{}
+	for _, d := range x.Left {
+		if d.Returned != nil && d.Returned.After(x.Time) {
+			absence := d.Returned.Sub(x.Time)
+			nodes[absence] = append(nodes[absence], d.Node)
+		}
+	}
+	for _, absence := range slices.Sorted(maps.Keys(nodes)) {
+		verb := "was"
+		if len(nodes[absence]) > 1 {
+			verb = "were"
+		}
+		lines = append(lines, fmt.Sprintf("%s %s back after %s.", c.names(nodes[absence]), verb, duration(absence)))
+	}
+	return lines
+}
+
 // incidentsTable lists the latest incidents.
 func (c *Cluster) incidentsTable(w io.Writer) {
-	t := table(w, "TIME", "OUTAGE", "INCIDENT")
+	t := c.table(w, "TIME", "OUTAGE", "INCIDENT")
 	for i := range c.Incidents[:min(len(c.Incidents), shownChanges)] {
 		x := &c.Incidents[i]
 		row(t, x.Time.Local().Format(time.DateTime), outage(x), x.Summary)

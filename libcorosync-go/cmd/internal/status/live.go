@@ -3,6 +3,7 @@ package status
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -56,8 +57,17 @@ func (s screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		case "down", "j":
 			s.top++
 		case "up", "k":
-			s.top = max(s.top-1, 0)
+			s.top--
+		case "pgdown", "space":
+			s.top += s.pageHeight()
+		case "pgup", "b":
+			s.top -= s.pageHeight()
+		case "home", "g":
+			s.top = 0
+		case "end", "G":
+			s.top = len(s.lines())
 		}
+		s.top, _ = s.visible(len(s.lines()))
 	case seen:
 		if s.err = m.err; m.err == nil {
 			s.last = m.c
@@ -92,20 +102,33 @@ func (s screen) text() string {
 	c.tables(&b)
 	c.findingsText(&b, c.active(), false)
 	if s.width > 0 {
-		return ansi.Hardwrap(b.String(), s.width, true)
+		return ansi.Hardwrap(b.String(), s.width, true) // only a word that is wider than the terminal
 	}
 	return b.String()
 }
 
+func (s screen) lines() []string { return strings.Split(strings.TrimRight(s.text(), "\n"), "\n") }
+
+// pageHeight leaves two lines for the footer.
+func (s screen) pageHeight() int { return max(s.height-2, 1) }
+
+// visible returns the range of lines on the screen.
+func (s screen) visible(lines int) (from, to int) {
+	if s.height == 0 {
+		return 0, lines
+	}
+	from = max(min(s.top, lines-s.pageHeight()), 0)
+	return from, min(from+s.pageHeight(), lines)
+}
+
 // View draws the part of the text that fits.
 func (s screen) View() tea.View {
-	lines := strings.Split(strings.TrimRight(s.text(), "\n"), "\n")
-	s.top = min(s.top, max(len(lines)-1, 0))
-	lines = lines[s.top:]
-	if room := s.height - 2; s.height > 0 && len(lines) > room {
-		lines = lines[:max(room, 0)]
+	lines, footer := s.lines(), "q: quit"
+	from, to := s.visible(len(lines))
+	if to-from < len(lines) {
+		footer += fmt.Sprintf("  arrows, PgUp, PgDn: scroll  lines %d-%d of %d", from+1, to, len(lines))
 	}
-	v := tea.NewView(strings.Join(lines, "\n") + "\n\nq: quit  arrows: scroll")
+	v := tea.NewView(strings.Join(lines[from:to], "\n") + "\n\n" + footer)
 	v.AltScreen = true
 	return v
 }

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/charmbracelet/x/term"
 	"github.com/urfave/cli/v2"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
@@ -73,7 +70,11 @@ func (r *runner) run(ctx context.Context, c *cli.Context) error {
 		}
 		return r.live(ctx)
 	case "incidents":
-		return r.showIncidents(ctx, nodes, c.Duration("since"), asJSON)
+		since, err := parseSince(c.String("since"), time.Now())
+		if err != nil {
+			return err
+		}
+		return r.showIncidents(ctx, nodes, since, asJSON)
 	case "nagios":
 		cluster, err := r.await(ctx, func(c *Cluster) bool { return c.Health == healthOK })
 		return exitWith(pluginReport(r.stdout, cluster, err))
@@ -132,14 +133,4 @@ func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON bool) erro
 		return exitWith(1)
 	}
 	return err
-}
-
-// terminalWidth returns the columns of w, or 0 if it is no terminal.
-func terminalWidth(w io.Writer) int {
-	if f, ok := w.(*os.File); ok {
-		if width, _, err := term.GetSize(f.Fd()); err == nil {
-			return width
-		}
-	}
-	return 0
 }

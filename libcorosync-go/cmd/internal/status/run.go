@@ -21,6 +21,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 	"github.com/corosync-go/corosync/libcorosync-go/view"
 )
@@ -50,8 +51,8 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.StringFlag{Name: "unmute", Usage: "end the mute of the health check `ID`"},
 			&cli.StringFlag{Name: "bundle", Usage: "write a support bundle without keys to `FILE`, a .tar.gz"},
 			&cli.StringSliceFlag{Name: "node", Usage: "apply --incidents, --ok-to-stop, --mute or --unmute to this `NODE`, by name or ID"},
-			&cli.DurationFlag{Name: "since", Usage: "with --incidents: only those of the last `DURATION`"},
-			&cli.DurationFlag{Name: "for", Value: 24 * time.Hour, Usage: "with --mute: for this `DURATION`; 0 is without end"},
+			&cli.StringFlag{Name: "since", Value: "0", DefaultText: "all", Usage: "with --incidents: only those since `TIME`, such as 7d, 2026-03-04 or 14:30"},
+			&cli.GenericFlag{Name: "for", Value: &durationValue{24 * time.Hour}, Usage: "with --mute: for this `DURATION`; 0 is without end"},
 			&cli.DurationFlag{Name: "wait", Usage: "retry for at most `DURATION` until the cluster is healthy or the check passes"},
 			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "wait at most `DURATION` for the cluster"},
 		},
@@ -64,7 +65,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 			}
 			ctx, stop := signal.NotifyContext(c.Context, syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
-			r := runner{stdout: stdout, stderr: stderr, width: terminalWidth(stdout), timeout: c.Duration("timeout"), wait: c.Duration("wait")}
+			r := runner{stdout: stdout, stderr: stderr, width: termtext.Width(stdout), timeout: c.Duration("timeout"), wait: c.Duration("wait")}
 			defer r.source.Close()
 			err := r.run(ctx, c)
 			var exit cli.ExitCoder

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -109,10 +110,10 @@ const shownThings = 20
 // servicesTables shows what there is.
 func (c *Cluster) servicesTables(w io.Writer) {
 	s := c.Services
-	show(w, s.Checkpoints, []string{"CHECKPOINT", "OPEN", "SECTIONS", "BYTES"}, func(x Checkpoint) []string {
+	show(c, w, s.Checkpoints, []string{"CHECKPOINT", "OPEN", "SECTIONS", "BYTES"}, func(x Checkpoint) []string {
 		return []string{printable(x.Name), fmt.Sprint(x.Open), fmt.Sprint(x.Sections), fmt.Sprint(x.Bytes)}
 	})
-	show(w, s.Locks, []string{"LOCK", "HELD BY", "WAITING"}, func(x Lock) []string {
+	show(c, w, s.Locks, []string{"LOCK", "HELD BY", "WAITING"}, func(x Lock) []string {
 		return []string{printable(x.Name), c.wants(x.Held), c.wants(x.Waiting)}
 	})
 	on := func(node uint32) string {
@@ -121,20 +122,20 @@ func (c *Cluster) servicesTables(w io.Writer) {
 		}
 		return c.name(node)
 	}
-	show(w, s.Queues, []string{"QUEUE", "OPEN ON", "MESSAGES", "BYTES"}, func(x Queue) []string {
+	show(c, w, s.Queues, []string{"QUEUE", "OPEN ON", "MESSAGES", "BYTES"}, func(x Queue) []string {
 		return []string{printable(x.Name), on(x.Node), fmt.Sprint(x.Messages), fmt.Sprint(x.Bytes)}
 	})
-	show(w, s.Work, []string{"ASSIGNMENT", "ACTIVE", "STANDBY"}, func(x Work) []string {
+	show(c, w, s.Work, []string{"ASSIGNMENT", "ACTIVE", "STANDBY"}, func(x Work) []string {
 		return []string{printable(x.Name), on(x.Active), on(x.Standby)}
 	})
 }
 
-func show[T any](w io.Writer, list []T, heads []string, cells func(T) []string) {
+func show[T any](c *Cluster, w io.Writer, list []T, heads []string, cells func(T) []string) {
 	if len(list) == 0 {
 		return
 	}
-	fmt.Fprintln(w)
-	t := table(w, heads...)
+	t := c.table(w, heads...)
+	t.Keys = max(slices.Index(heads, "NODE")+1, 1) // a service has a row for each node
 	for _, x := range list[:min(len(list), shownThings)] {
 		row(t, cells(x)...)
 	}
@@ -142,6 +143,7 @@ func show[T any](w io.Writer, list []T, heads []string, cells func(T) []string) 
 		row(t, fmt.Sprintf("%d more", more))
 	}
 	t.Flush()
+	fmt.Fprintln(w)
 }
 
 func (c *Cluster) wants(list []Want) string {

@@ -246,7 +246,7 @@ func TestWeb(t *testing.T) {
 	if len(status.Cluster.Nodes) != 3 || status.Cluster.Name != "demo" {
 		t.Errorf("%+v", status.Cluster)
 	}
-	for _, path := range []string{"/", "/page.js", "/timeline.js", "/style.css", "/icon.svg", "/history.json"} {
+	for _, path := range []string{"/", "/page.js", "/timeline.js", "/charts.js", "/style.css", "/icon.svg", "/history.json"} {
 		body, resp := get(path, "")
 		if resp.StatusCode != 200 || !strings.Contains(resp.Header.Get("Content-Security-Policy"), "default-src 'self'") {
 			t.Errorf("%s: %s %v", path, resp.Status, resp.Header)

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 )
 
 // Limits of what is shown as text. JSON has all.
@@ -26,26 +27,31 @@ func (c *Cluster) Text(w io.Writer) {
 }
 
 func (c *Cluster) tables(w io.Writer) {
+	if c.width > 0 {
+		c = c.withShortNames()
+	}
 	c.nodesTable(w)
+	c.clientsText(w)
 	c.softwareText(w)
 	c.linksTable(w)
 	if len(c.Groups) > 0 {
-		t := table(w, "GROUP", "MEMBER NODES")
+		t := c.table(w, "GROUP", "MEMBER NODES")
 		for _, g := range c.Groups {
-			var on []string
+			var on []uint32
 			for _, m := range g.Members {
-				on = append(on, c.name(m.Node))
+				on = append(on, m.Node)
 			}
-			row(t, printable(g.Name), strings.Join(on, " "))
+			row(t, c.groupLabel(g.Name), c.memberList(on, " "))
 		}
 		t.Flush()
+		fmt.Fprintln(w)
 	}
 	c.componentsTable(w)
 	c.servicesTables(w)
 	if len(c.Incidents) > 0 {
 		c.incidentsTable(w)
 	} else if len(c.Changes) > 0 {
-		t := table(w, "RING", "FORMED", "OUTAGE", "CHANGE", "REASON")
+		t := c.table(w, "RING", "FORMED", "OUTAGE", "CHANGE", "REASON")
 		for _, x := range c.Changes[:min(len(c.Changes), shownChanges)] {
 			var what []string
 			if len(x.Joined) > 0 {
@@ -60,8 +66,8 @@ func (c *Cluster) tables(w io.Writer) {
 	}
 }
 
-func table(w io.Writer, heads ...string) *tabwriter.Writer {
-	t := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+func (c *Cluster) table(w io.Writer, heads ...string) *termtext.Table {
+	t := termtext.NewTable(w, c.width)
 	row(t, heads...)
 	return t
 }
@@ -78,7 +84,11 @@ func row(w io.Writer, cells ...string) {
 func printable(s string) string { return tool.Printable(s) }
 
 func (c *Cluster) nodesTable(w io.Writer) {
-	t := table(w, "NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "RETRANS/S", "CLIENTS")
+	heads := []string{"NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "RETRANS/S", "CLIENTS"}
+	if c.width > 0 {
+		heads = heads[:len(heads)-1] // see clientsText
+	}
+	t := c.table(w, heads...)
 	for _, n := range c.Nodes {
 		state := "member"
 		if !n.Member {
@@ -86,19 +96,28 @@ func (c *Cluster) nodesTable(w io.Writer) {
 				state = "stopped"
 			}
 		}
-		if !n.Answers {
-			row(t, decimal(n.ID), n.Name, state, "-", "-", "-", "-", "-", "-")
-			continue
-		}
 		quorum := "yes"
 		if !n.Quorate {
 			quorum = "no"
 		}
-		row(t, decimal(n.ID), n.Name, state, quorum, n.Ring, fmt.Sprintf("%.0f ms", n.Rotation), fmt.Sprintf("%.0f", n.Sent),
-			fmt.Sprintf("%.0f", n.Again), clients(n.Clients))
+		cells := []string{decimal(n.ID), n.Name, state, "-", "-", "-", "-", "-", "-"}
+		if n.Answers {
+			cells = append(cells[:3], quorum, n.Ring, fmt.Sprintf("%.0f ms", n.Rotation), fmt.Sprintf("%.0f", n.Sent),
+				fmt.Sprintf("%.0f", n.Again), clients(n.Clients))
+		}
+		row(t, cells[:len(heads)]...)
 	}
 	t.Flush()
 	fmt.Fprintln(w)
+}
+
+// clientsText replaces the column of clients on a terminal. Most nodes have the same ones.
+func (c *Cluster) clientsText(w io.Writer) {
+	for text, nodes := range c.nodesBy(func(n *Node) string { return clients(n.Clients) }) {
+		if c.width > 0 && text != clients(nil) {
+			c.paragraph(w, "", "clients on "+c.memberList(nodes, ", ")+": "+text)
+		}
+	}
 }
 
 // clients names programs with the number of their connections, and those that lag behind.
@@ -129,17 +148,23 @@ func clients(list []Client) string {
 	return cmp.Or(strings.Join(texts, ", "), "none")
 }
 
-// linksTable is a matrix of latencies for each link. Large clusters get the links that are not well.
+// linksTable is a matrix of latencies for each link. Large clusters get a summary, and so does a terminal that the
+// matrices would fill.
 func (c *Cluster) linksTable(w io.Writer) {
-	const widest = 12
+	const widest, mostRows, longestHeading = 12, 24, 12
 	numbers := map[int]bool{}
 	for _, n := range c.Nodes {
 		for _, l := range n.Links {
 			numbers[l.Number] = true
 		}
 	}
-	if len(c.Nodes) > widest {
-		return // the findings name them
+	if len(c.Nodes) > widest || c.width > 0 && len(numbers)*len(c.Nodes) > mostRows {
+		c.linkSummary(w)
+		return
+	}
+	heading := func(n *Node) string { return cmp.Or(n.Name, decimal(n.ID)) }
+	if c.width > 0 && slices.ContainsFunc(c.Nodes, func(n *Node) bool { return len(n.Name) > longestHeading }) {
+		heading = func(n *Node) string { return "node " + decimal(n.ID) }
 	}
 	for number := 0; len(numbers) > 0; number++ {
 		if !numbers[number] {
@@ -148,16 +173,20 @@ func (c *Cluster) linksTable(w io.Writer) {
 		delete(numbers, number)
 		heads := []string{fmt.Sprintf("LINK %d", number)}
 		for _, to := range c.Nodes {
-			heads = append(heads, cmp.Or(to.Name, decimal(to.ID)))
+			heads = append(heads, heading(to))
 		}
-		t := table(w, heads...)
+		t := c.table(w, heads...)
 		for _, n := range c.Nodes {
 			if !n.Answers {
 				continue
 			}
-			cells := []string{cmp.Or(n.Name, decimal(n.ID))}
+			cells := []string{heading(n)}
 			for _, to := range c.Nodes {
-				cells = append(cells, n.way(to.ID, number))
+				cell := n.way(to.ID, number)
+				if _, loss, lossy := strings.Cut(cell, ", "); lossy && c.width > 0 {
+					cell = loss // both figures would double the width of the column
+				}
+				cells = append(cells, cell)
 			}
 			row(t, cells...)
 		}
@@ -180,7 +209,7 @@ func (n *Node) way(to uint32, number int) string {
 		case l.Lost > lossyPart:
 			return fmt.Sprintf("%.2f ms, %.0f%% loss", float64(l.Latency)/1000, 100*l.Lost)
 		}
-		return fmt.Sprintf("%.2f ms", float64(l.Latency)/1000)
+		return latency(l.Latency)
 	}
 	return "-"
 }

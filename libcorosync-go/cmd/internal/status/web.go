@@ -9,6 +9,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -40,6 +41,9 @@ type sample struct {
 	Time    int64              `json:"time"` // milliseconds since 1970
 	Latency map[string]float64 `json:"latency"`
 	Sent    map[string]float64 `json:"sent"`
+	// See linkQuality.
+	MeanLatency map[string]float64 `json:"mean_latency"`
+	Loss        map[string]float64 `json:"loss"`
 }
 
 // serve answers requests until ctx ends. Nothing can be changed through it.
@@ -109,13 +113,17 @@ func (b *board) take(c *Cluster, err error) {
 		return
 	}
 	b.last, b.problem, b.takenAt = c, "", time.Now()
-	s := sample{Time: c.Time.UnixMilli(), Latency: map[string]float64{}, Sent: map[string]float64{}}
+	s := sample{Time: c.Time.UnixMilli(), Latency: map[string]float64{}, Sent: map[string]float64{},
+		MeanLatency: map[string]float64{}, Loss: map[string]float64{}}
 	for _, n := range c.Nodes {
 		if !n.Answers {
 			continue
 		}
 		name := c.name(n.ID)
 		s.Sent[name] = n.Sent
+		if millis, percent, ok := n.linkQuality(); ok {
+			s.MeanLatency[name], s.Loss[name] = millis, percent
+		}
 		for _, l := range n.Links {
 			if l.Up {
 				s.Latency[name] = max(s.Latency[name], float64(l.Latency)/1000)
@@ -140,10 +148,12 @@ func (b *board) status(w http.ResponseWriter, _ *http.Request) {
 	}{problem, b.last})
 }
 
-func (b *board) past(w http.ResponseWriter, _ *http.Request) {
+// past returns the samples. If one has the time in the parameter from, it omits those before.
+func (b *board) past(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	answer(w, b.history)
+	from := int64(number(r.URL.Query().Get("from")))
+	answer(w, b.history[max(slices.IndexFunc(b.history, func(s sample) bool { return s.Time == from }), 0):])
 }
 
 func answer(w http.ResponseWriter, v any) {

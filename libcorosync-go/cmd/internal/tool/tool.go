@@ -16,6 +16,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
@@ -31,6 +32,7 @@ type Env struct {
 	// left is flushed at the end.
 	Stdout *bufio.Writer
 	Stderr io.Writer
+	Width  int  // of the terminal at Stdout, or 0
 	Posix  bool // options end at the first operand (POSIXLY_CORRECT)
 	// JSON says that standard output has JSON and nothing else (--output json).
 	JSON bool
@@ -65,6 +67,7 @@ func Main(name, usage string, run func(context.Context, *Env) int) {
 				Stdin:   os.Stdin,
 				Stdout:  bufio.NewWriter(os.Stdout),
 				Stderr:  os.Stderr,
+				Width:   termtext.Width(os.Stdout),
 				Posix:   posix,
 				Sleep:   func(ctx context.Context, d time.Duration) { _ = call.Pause(ctx, d) },
 			}

@@ -4,7 +4,6 @@
 // are only ever set as text, never as HTML.
 
 const svgSpace = "http://www.w3.org/2000/svg";
-const colours = ["#3b82c4", "#d97706", "#2a9d6a", "#b4518f", "#8a7a1f", "#7a6ad8", "#c0504d", "#4a9aa8"];
 const at = id => document.getElementById(id);
 
 function make(name, attributes = {}, ...children) {
@@ -190,8 +189,14 @@ function drawChanges(c) {
 	}));
 }
 
+// groupLabel drops a terminating NUL, like its namesake in labels.go.
+function groupLabel(c, name) {
+	const bare = name.replace(/([^\0])\0$/, "$1");
+	return (c.groups.some(g => g.name === bare) ? name : bare).replaceAll("\0", "\\x00");
+}
+
 function drawGroups(c) {
-	table("groups", ["Group", "Member nodes"], c.groups.map(g => [g.name, make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
+	table("groups", ["Group", "Member nodes"], c.groups.map(g => [groupLabel(c, g.name), make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
 }
 
 function drawComponents(c) {
@@ -215,44 +220,11 @@ function drawServices(c) {
 	table("work", ["Assignment", "Active", "Standby"], s.work.map(x => [x.name, on(x.active), on(x.standby)]));
 }
 
-function chart(title, unit, history, field) {
-	const width = 480, height = 120, left = 44;
-	const highest = {};
-	for (const s of history) for (const [name, v] of Object.entries(s[field])) highest[name] = Math.max(highest[name] || 0, v);
-	const all = Object.keys(highest).sort((a, b) => highest[b] - highest[a]);
-	const series = all.slice(0, colours.length).sort();
-	if (all.length > series.length) title += `, top ${series.length} of ${all.length}`;
-	const top = Math.max(...Object.values(highest), 0.001) * 1.1;
-	const first = history[0].time, span = Math.max(history[history.length - 1].time - first, 1);
-	const point = s => v => [left + (width - left) * (s.time - first) / span, height - 14 - (height - 24) * v / top];
-	const curves = series.map((name, i) => {
-		const path = history.filter(s => name in s[field])
-			.map((s, k) => (k ? "L" : "M") + point(s)(s[field][name]).map(v => v.toFixed(1)).join(" ")).join("");
-		return make("path", { class: "curve", d: path, stroke: colours[i] });
-	});
-	const digits = top < 10 ? 2 : 0;
-	return [make("h3", {}, `${title}, ${unit}`),
-		make("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": title },
-			make("line", { class: "axis", x1: left, x2: width, y1: height - 14, y2: height - 14 }),
-			make("text", { x: 0, y: 14 }, top.toFixed(digits)), make("text", { x: 0, y: height - 12 }, "0"),
-			make("text", { x: left, y: height }, clock(first)),
-			make("text", { x: width, y: height, "text-anchor": "end" }, clock(first + span)), ...curves),
-		make("div", { class: "key" }, ...series.map((name, i) => {
-			const mark = make("svg", { viewBox: "0 0 10 10" }, make("circle", { cx: 5, cy: 5, r: 5, fill: colours[i] }));
-			return make("span", {}, mark, ` ${name}`);
-		}))];
-}
-
-function drawCharts(history) {
-	if (!history || history.length < 2) return;
-	fill("charts", ...chart("Highest link latency per node", "ms", history, "latency"), ...chart("Frames sent", "per second", history, "sent"));
-}
-
 async function look() {
 	let status, history;
 	try {
 		const get = async path => (await fetch(path, { signal: AbortSignal.timeout(3000) })).json();
-		[status, history] = await Promise.all([get("status.json"), get("history.json")]);
+		[status, history] = await Promise.all([get("status.json"), get(`history.json?from=${samples.at(-1)?.time ?? 0}`)]);
 	} catch (e) {
 		drawStale("Lost the connection to corosync-status.");
 	}
@@ -266,7 +238,8 @@ async function look() {
 			drawState(cluster);
 		}
 		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawLinks, drawChanges, drawGroups, drawComponents, drawServices]) draw(cluster);
-		drawCharts(history);
+		addSamples(history);
+		drawCharts(cluster);
 	}
 	if (problem) drawStale(`Cannot query the daemon: ${problem}`);
 }
