@@ -350,7 +350,11 @@ func (s *Supervisor) Pass(service int, hello []byte, fd int) bool {
 	for _, c := range s.list {
 		if p := c.current; p != nil && p.Ready && !p.Killed && p.Service == service+1 {
 			if r := c.replacing; r != nil && r.parking {
-				return r.park(hello, fd)
+				parked := r.park(hello, fd)
+				if parked && len(r.parked) == maxParked {
+					s.cfg.Log.Warningf("service %s: the limit of %d new clients that wait for its live upgrade is reached; refusing more", c.Name, maxParked)
+				}
+				return parked
 			}
 			return p.pass(hello, fd)
 		}

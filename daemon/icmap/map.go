@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math"
 	"strings"
+
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Limits of keys and values. The first three are those of the C daemon.
@@ -15,16 +18,16 @@ const (
 	ValueMaxLen = 16 * 1024 // longest value given to Set, in bytes (a string is stored one longer)
 
 	// MaxKeys bounds what clients may fill: with the smallest values about 200 MB.
-	MaxKeys = 1 << 20
+	MaxKeys = ipcmsg.MaxCmapKeys
 )
 
 // Errors of this package. engine/cmap maps them to cs_error_t.
 var (
-	ErrNotExist = errors.New("icmap: no such key")                  // CS_ERR_NOT_EXIST
-	ErrInvalid  = errors.New("icmap: invalid value type or length") // CS_ERR_INVALID_PARAM
-	ErrName     = errors.New("icmap: invalid key name")             // CS_ERR_NAME_TOO_LONG
-	ErrExist    = errors.New("icmap: already exists")               // CS_ERR_EXIST
-	ErrFull     = errors.New("icmap: too many keys")                // CS_ERR_NO_MEMORY
+	ErrNotExist = errors.New("icmap: no such key")                             // CS_ERR_NOT_EXIST
+	ErrInvalid  = errors.New("icmap: invalid value type or length")            // CS_ERR_INVALID_PARAM
+	ErrName     = errors.New("icmap: invalid key name")                        // CS_ERR_NAME_TOO_LONG
+	ErrExist    = errors.New("icmap: already exists")                          // CS_ERR_EXIST
+	ErrFull     = fmt.Errorf("icmap: too many keys; the limit is %d", MaxKeys) // CS_ERR_NO_MEMORY
 )
 
 // item is one key and its value. data is replaced by Set, never written, save

@@ -149,14 +149,14 @@ func (s *Server) decide(h *handshake) {
 		needs = socketUsage
 	}
 	if p, ok := h.p.(*coroPending); ok {
-		if s.coroipc >= maxCoroipc {
-			h.p.Refuse(unix.EMFILE)
-			return
-		}
 		// Only now it is known which service this client wants.
 		p.server, p.readOnly, needs = s, readOnly, coroipcUsage
 		if h.e = s.endpoint1x(p.Service()); h.e == nil {
 			s.pass(p, access)
+			return
+		}
+		if s.coroipc >= maxCoroipc {
+			p.Refuse(s.atLimit(p, unix.EMFILE, "the limit of %d coroipc connections is reached", maxCoroipc))
 			return
 		}
 	}
@@ -180,11 +180,11 @@ func (s *Server) decide(h *handshake) {
 
 // pass gives a client of 1.x to an out-of-process service. Those cannot restrict a client, so it needs full access.
 func (s *Server) pass(p *coroPending, access ipcmsg.Access) {
-	if access == ipcmsg.ReadOnlyAccess {
+	if access != ipcmsg.FullAccess {
 		p.Refuse(unix.EACCES)
 		return
 	}
-	if s.cfg.Pass != nil && s.cfg.Router.Ready() && access == ipcmsg.FullAccess {
+	if s.cfg.Pass != nil && s.cfg.Router.Ready() {
 		if hello, fd := p.Pass(); s.cfg.Pass(p.Service(), hello, fd) {
 			p.Given()
 			return
@@ -212,13 +212,13 @@ func (s *Server) admit(e *endpoint, p pending, access ipcmsg.Access, needs usage
 		}
 	}
 	if s.full && (creds.UID != 0 || !s.fits(needs, true)) {
-		return unix.EMFILE
+		return s.atProcessLimit(p, needs)
 	}
 	switch access {
 	case ipcmsg.FullAccess:
 		return 0
 	case ipcmsg.ReadOnlyAccess:
-		return s.quota.admit(p, s.limit)
+		return s.admitReadOnly(p)
 	}
 	s.log.Errorf("Denied connection attempt from %d:%d", creds.UID, creds.GID)
 	return unix.EACCES

@@ -2,6 +2,7 @@ package ipcserver
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -46,13 +47,18 @@ func processLimits() usage {
 	return u
 }
 
-// fits says whether there is room for more, for root or for others.
-func (s *Server) fits(more usage, forRoot bool) bool {
+func (s *Server) limitFor(forRoot bool) usage {
 	limit := s.limit
 	if !forRoot {
 		limit.descriptors -= limit.descriptors / rootShare
 		limit.mappings -= limit.mappings / rootShare
 	}
+	return limit
+}
+
+// fits says whether there is room for more, for root or for others.
+func (s *Server) fits(more usage, forRoot bool) bool {
+	limit := s.limitFor(forRoot)
 	return s.used.descriptors+len(s.crowd.list)+more.descriptors <= limit.descriptors &&
 		s.used.mappings+more.mappings <= limit.mappings
 }
@@ -74,13 +80,14 @@ func (s *Server) freeMemory() {
 		return
 	}
 	enough := s.cfg.MaxTotalBytes - s.cfg.MaxTotalBytes/8 // or the next event would be one too many again
+	why := fmt.Sprintf("the queue limit for all clients is exceeded (%d bytes)", s.cfg.MaxTotalBytes)
 	users := make(map[uint32][]*conn)
 	sums := make(map[uint32]int)
 	for _, c := range s.conns {
 		if c.isClosing {
 			c.out.clear()
 		} else if n := c.held(); n > 0 && c.readOnly {
-			c.overrun("the queue limit for all clients is exceeded")
+			c.overrun(why)
 		} else if n > 0 {
 			users[c.creds.UID] = append(users[c.creds.UID], c)
 			sums[c.creds.UID] += n
@@ -101,7 +108,7 @@ func (s *Server) freeMemory() {
 			if s.blocks.used <= enough {
 				return
 			}
-			c.overrun("the queue limit for all clients is exceeded")
+			c.overrun(why)
 		}
 	}
 }

@@ -230,7 +230,7 @@ func (c *conn) event(parts [][]byte, wake bool) {
 		return
 	}
 	if c.readOnly && !c.server.quota.chargeEvent() {
-		c.overrun("read-only clients have exceeded their share of the event loop")
+		c.overrun(fmt.Sprintf("read-only clients have exceeded their share of the event loop (%d%%)", 100/readOnlyShare))
 		return
 	}
 	c.unanswered = 0
@@ -264,8 +264,12 @@ func (c *conn) event(parts [][]byte, wake bool) {
 
 func (c *conn) enqueue(parts [][]byte) {
 	s := c.server
-	if c.out.push(parts); c.out.bytes > s.cfg.MaxQueueBytes || c.readOnly && c.out.bytes > readonly.MaxQueueBytes {
-		c.overrun("the per-client queue limit is exceeded")
+	limit := s.cfg.MaxQueueBytes
+	if c.readOnly {
+		limit = min(limit, readonly.MaxQueueBytes)
+	}
+	if c.out.push(parts); c.out.bytes > limit {
+		c.overrun(fmt.Sprintf("the per-client queue limit is exceeded (%d bytes)", limit))
 		return
 	}
 	if !c.queueing {

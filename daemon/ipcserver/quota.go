@@ -37,8 +37,9 @@ type quota struct {
 	alarm   clock.Alarm
 }
 
-// admit decides whether there is capacity for another connection. limit is that of all clients.
-func (q *quota) admit(p pending, limit usage) syscall.Errno {
+// admitReadOnly decides whether there is capacity for another connection.
+func (s *Server) admitReadOnly(p pending) syscall.Errno {
+	q, limit := &s.quota, s.limit
 	most := min(maxReadOnly, limit.descriptors/socketUsage.descriptors/readOnlyShare, limit.mappings/ringUsage.mappings/readOnlyShare)
 	own := 0
 	for _, c := range q.conns {
@@ -48,11 +49,13 @@ func (q *quota) admit(p pending, limit usage) syscall.Errno {
 	}
 	switch {
 	case p.MaxMessage() > maxBuffer:
-		return unix.EMSGSIZE
-	case len(q.conns) >= most || 2*own >= most:
-		return unix.EMFILE
+		return s.atLimit(p, unix.EMSGSIZE, "its buffers exceed the limit of %d bytes for read-only clients", maxBuffer)
+	case len(q.conns) >= most:
+		return s.atLimit(p, unix.EMFILE, "the limit of %d read-only connections is reached", most)
+	case 2*own >= most:
+		return s.atLimit(p, unix.EMFILE, "the limit of %d read-only connections per user is reached", (most+1)/2)
 	case q.debt() > refuseDebt:
-		return unix.EAGAIN
+		return s.atLimit(p, unix.EAGAIN, "read-only clients exceed their limit of %d%% of the daemon's time", 100/readOnlyShare)
 	}
 	return 0
 }

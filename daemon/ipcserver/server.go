@@ -90,6 +90,8 @@ type Server struct {
 
 	coalescer coalescer
 
+	refusedAt map[string]clock.Instant // see atLimit
+
 	quota     quota
 	reviewDue bool // see accessChanged
 

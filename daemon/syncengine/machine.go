@@ -239,7 +239,7 @@ func (m *Machine) serviceBuild(from totem.NodeID) {
 			continue
 		}
 		if len(m.services) >= MaxServices {
-			m.log.Errorf("truncating the service list of node %d: too many entries", uint32(from))
+			m.log.Errorf("truncating the service list of node %d: too many entries; the limit is %d", uint32(from), MaxServices)
 			break
 		}
 		m.services = append(m.services, Service{ID: id, Name: fmt.Sprintf("Unknown External Service (id = %d)", id)})

@@ -2,6 +2,7 @@ package cfg
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
@@ -119,7 +120,7 @@ func (c *Client) KillNode(ctx context.Context, node uint32, reason string) error
 		err = call.Status(ctx, c.conn, ipcmsg.CfgKillNodeRequest{NodeID: node, Reason: []byte(reason)}.Append(nil))
 	}
 	return call.Failed(err, call.Reasons{
-		cserr.NameTooLong: "the reason is too long", cserr.NotExist: "not a cluster member",
+		cserr.NameTooLong: fmt.Sprintf("the reason is too long; the limit is %d bytes", ipcmsg.CfgReasonMax-1), cserr.NotExist: "not a cluster member",
 	}, "cfg: kill node %d", node)
 }
 

@@ -3,6 +3,7 @@ package ckpt
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"math"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ErrNotRunning says that no daemon serves this node, or that the service has ended.
@@ -45,6 +47,8 @@ const (
 type Client struct{ c *ais.Client }
 
 var reasons = ais.Reasons(call.Reasons{
+	cserr.NoResources: fmt.Sprintf("a limit is reached: the checkpoint's SectionBytes, %d MiB in all checkpoints, %d checkpoints, or %d iterators per client",
+		ipcmsg.MaxCheckpointBytes>>20, ipcmsg.MaxCheckpoints, ipcmsg.MaxCheckpointIterators),
 	cserr.NotExist:     "does not exist",
 	cserr.Exist:        "already exists with different attributes",
 	cserr.NoSpace:      "the checkpoint has reached its section limit",

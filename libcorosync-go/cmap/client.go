@@ -50,6 +50,13 @@ var reasons = call.Reasons{
 	cserr.Access:       "the key is read-only",
 	cserr.NameTooLong:  fmt.Sprintf("a key name must be 3 to %d characters from a-zA-Z0-9._-/:", ipcmsg.CmapNameMax),
 	cserr.InvalidParam: "the value does not match the type",
+	cserr.NoMemory: fmt.Sprintf("the limit of %d keys, or of %d iterators per connection (%d if read-only), is reached",
+		ipcmsg.MaxCmapKeys, ipcmsg.MaxCmapHandles, ipcmsg.MaxReadOnlyIterators),
+}
+
+var trackReasons = call.Reasons{
+	cserr.InvalidParam: "unknown event in the mask",
+	cserr.NoMemory:     fmt.Sprintf("the limit of %d trackers per connection (%d if read-only) is reached", ipcmsg.MaxCmapHandles, ipcmsg.MaxReadOnlyTrackers),
 }
 
 // Dial connects to the daemon of this node. [ErrNotRunning]: there is none;
@@ -313,7 +320,7 @@ func (c *Client) Track(ctx context.Context, key string, mask Event, notify func(
 	handle, err := c.acquire(ctx, request, ipcmsg.CmapReqTrackDelete)
 	if err != nil {
 		c.forget(t)
-		return nil, call.Failed(err, call.Reasons{cserr.InvalidParam: "unknown event in the mask"}, "cmap: watch %q", key)
+		return nil, call.Failed(err, trackReasons, "cmap: watch %q", key)
 	}
 	c.mu.Lock()
 	t.handle = handle

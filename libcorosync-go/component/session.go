@@ -244,6 +244,7 @@ func (c *session) write(b []byte) {
 	}
 	c.out = append(c.out, b)
 	if c.unread += len(b); c.unread > maxUnread {
+		c.server.notices.Warning(fmt.Sprintf("disconnecting a client: its unread messages exceed the limit of %d MiB", maxUnread>>20))
 		c.ended = true
 		c.conn.Close()
 	}

@@ -83,7 +83,7 @@ var (
 	// on without this one. Changes without an answer may have been made or not.
 	ErrLost = errors.New("the connection to the service is lost")
 	// ErrTooLong says that a message has more than MaxMessage bytes.
-	ErrTooLong = errors.New("the message is too long")
+	ErrTooLong = fmt.Errorf("the message is too long; the limit is %d MiB", MaxMessage>>20)
 	// ErrAccess says that the service does not serve this user.
 	ErrAccess = errors.New("permission denied")
 )

@@ -126,6 +126,8 @@ var reasons = call.Reasons{
 	cserr.NotExist:    "not joined",
 	cserr.NameTooLong: fmt.Sprintf("the name has more than %d bytes", NameMax),
 	cserr.Interrupt:   "the membership changed before all fragments were sent",
+	cserr.NoResources: fmt.Sprintf("the group has reached its limit of %d members", ipcmsg.CPGMembersMax),
+	cserr.TooBig:      fmt.Sprintf("too long; the limit is %d MiB with headers for a zero-copy buffer, and otherwise 4 GiB", ipcmsg.MaxMessageSize>>20),
 }
 
 // Dial connects to the daemon of this node. [ErrNotRunning]: there is none;

@@ -3,6 +3,7 @@ package cpg
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -49,7 +50,9 @@ func (c *Client) Iterate(ctx context.Context, t IterType, group []byte) (*Iterat
 		}
 		return &Iterator{c: c, handle: r.Handle}, err
 	}, func(ctx context.Context, it *Iterator) error { return it.Close(ctx) })
-	return it, call.Failed(err, nil, "cpg: list groups")
+	limit := fmt.Sprintf("the limit of %d open iterators (%d if read-only) or %d entries in them is reached",
+		ipcmsg.MaxCPGIterators, ipcmsg.MaxReadOnlyIterators, ipcmsg.MaxCPGIteratorItems)
+	return it, call.Failed(err, call.Reasons{cserr.NoMemory: limit}, "cpg: list groups")
 }
 
 // Next returns the next step; [cserr.NoSections] at the end.

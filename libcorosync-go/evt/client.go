@@ -3,6 +3,7 @@ package evt
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ErrNotRunning says that no daemon serves this node, or that the service has ended.
@@ -30,8 +32,9 @@ const (
 )
 
 var reasons = ais.Reasons(call.Reasons{
-	cserr.NotExist: "does not exist",
-	cserr.TooBig:   "the event data exceeds 65536 bytes",
+	cserr.NoResources: fmt.Sprintf("the limit of %d channels or %d MiB of retained events is reached", ipcmsg.MaxEventChannels, ipcmsg.MaxRetainedEventBytes>>20),
+	cserr.NotExist:    "does not exist",
+	cserr.TooBig:      "the event data exceeds 65536 bytes",
 })
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.

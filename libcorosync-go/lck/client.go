@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 var (
@@ -36,7 +38,9 @@ const (
 	Exclusive Mode = 2
 )
 
-var reasons = ais.Reasons(nil)
+var reasons = ais.Reasons(call.Reasons{
+	cserr.NoResources: fmt.Sprintf("the limit of %d held and requested locks or %d open resources is reached", ipcmsg.MaxLocks, ipcmsg.MaxOpenLockResources),
+})
 
 // Client takes locks. Methods may be called from any goroutine. It connects when it is needed, also after a loss.
 type Client struct {

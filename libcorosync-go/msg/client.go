@@ -2,6 +2,7 @@ package msg
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ctxsync"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ErrNotRunning says that no daemon serves this node, or that the service has ended.
@@ -44,6 +46,10 @@ var reasons = ais.Reasons(call.Reasons{
 	cserr.Busy:              "another client has the queue open",
 	cserr.QueueFull:         "the queue is full",
 	cserr.QueueNotAvailable: "the group has no queues",
+	cserr.NoResources: fmt.Sprintf("a limit is reached: %d queues, %d groups, %d queues per group, or %d pending replies",
+		ipcmsg.MaxQueues, ipcmsg.MaxQueueGroups, ipcmsg.MaxQueueGroupMembers, ipcmsg.MaxPendingReplies),
+	cserr.TooBig: fmt.Sprintf("too long; the limit is %d bytes for a message, and %d for each priority of a queue",
+		ipcmsg.MaxQueueMessageBytes, ipcmsg.MaxQueuePriorityBytes),
 })
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.

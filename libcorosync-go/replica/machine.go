@@ -2,7 +2,7 @@ package replica
 
 import (
 	"cmp"
-	"errors"
+	"fmt"
 	"maps"
 	"slices"
 )
@@ -71,7 +71,7 @@ func (p Phase) String() string {
 // their answers stay far below it.
 const MaxWaiting = 256 << 20
 
-var errWaiting = errors.New("too many pending changes")
+var errWaiting = fmt.Errorf("too many pending changes; the limit is %d MiB", MaxWaiting>>20)
 
 // entry is an event that waits to be applied.
 type entry struct {

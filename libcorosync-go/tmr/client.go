@@ -2,6 +2,7 @@ package tmr
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/ais"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // ErrNotRunning says that no daemon serves this node, or that the service has ended.
@@ -34,7 +36,7 @@ const (
 var reasons = ais.Reasons(call.Reasons{
 	cserr.NotExist:     "the timer was stopped, or has no period",
 	cserr.InvalidParam: "the expiry is in the past, or the timer would switch between periodic and one-shot",
-	cserr.NoResources:  "too many timers",
+	cserr.NoResources:  fmt.Sprintf("too many timers; the limit is %d", ipcmsg.MaxTimers),
 })
 
 // Client is a connection to the service of this node. Methods may be called from any goroutine.

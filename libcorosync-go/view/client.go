@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -68,7 +69,10 @@ func (c *Client) Ask(ctx context.Context, patterns ...string) ([]View, error) {
 			return answers, nil
 		}
 		if !errors.Is(err, cserr.TryAgain) {
-			return nil, call.Failed(err, call.Reasons{cserr.InvalidParam: "malformed pattern"}, "view: query")
+			return nil, call.Failed(err, call.Reasons{
+				cserr.InvalidParam: "malformed pattern",
+				cserr.TooBig:       fmt.Sprintf("the query exceeds the limit of %d patterns for read-only clients", ipcmsg.MaxReadOnlyPatterns),
+			}, "view: query")
 		}
 		if call.Pause(ctx, busyPause) != nil {
 			return nil, call.Failed(err, nil, "view: query")

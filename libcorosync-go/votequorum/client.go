@@ -2,6 +2,7 @@ package votequorum
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -248,7 +249,7 @@ func (v *Client) SetExtraInfo(ctx context.Context, info []byte) error {
 		err = call.Status(ctx, v.conn, ipcmsg.VotequorumSetExtraInfoRequest{Info: info}.Append(nil))
 	}
 	return call.Failed(err, call.Reasons{
-		cserr.NotExist: devices[cserr.NotExist], cserr.InvalidParam: "too long",
+		cserr.NotExist: devices[cserr.NotExist], cserr.InvalidParam: fmt.Sprintf("too long; the limit is %d bytes", ExtraInfoMax),
 	}, "votequorum: set extra information")
 }
 

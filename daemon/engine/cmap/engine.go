@@ -7,7 +7,7 @@ import (
 )
 
 // maxHandles bounds the iterators and the trackers of one connection, each.
-const maxHandles = 4096
+const maxHandles = ipcmsg.MaxCmapHandles
 
 // Engine is the cmap service.
 type Engine struct {

@@ -11,13 +11,13 @@ import (
 
 // Bounds for one client, or one node.
 const (
-	maxIterations  = 1024    // of one connection
-	maxZeroCopy    = 4096    // maps of one connection
-	maxZeroCopyAll = 1 << 14 // maps of all; the kernel allows a process 65530 by default
-	maxProcesses   = 1 << 14 // in the process table: a member may name any number, and each costs more the more there are
-	maxCollected   = 1 << 14 // joinlist entries of one synchronisation
-	maxWaiting     = 1 << 16 // leaves that wait to be sent
-	maxIterEntries = 1 << 20 // entries in all iterations of one connection
+	maxIterations  = ipcmsg.MaxCPGIterators     // of one connection
+	maxZeroCopy    = 4096                       // maps of one connection
+	maxZeroCopyAll = 1 << 14                    // maps of all; the kernel allows a process 65530 by default
+	maxProcesses   = 1 << 14                    // in the process table: a member may name any number, and each costs more the more there are
+	maxCollected   = 1 << 14                    // joinlist entries of one synchronisation
+	maxWaiting     = 1 << 16                    // leaves that wait to be sent
+	maxIterEntries = ipcmsg.MaxCPGIteratorItems // entries in all iterations of one connection
 )
 
 // Engine is the service.
@@ -229,7 +229,7 @@ func (e *Engine) leave(l leave) {
 	e.departing[l]++
 	if !e.stopping && (e.waiting() || len(e.leaves) > 0) {
 		if len(e.leaves) >= maxWaiting {
-			e.api.Log().Errorf("too many pending process departures; pid %d remains a group member until this node leaves", l.pid)
+			e.api.Log().Errorf("too many pending process departures (the limit is %d); pid %d remains a group member until this node leaves", maxWaiting, l.pid)
 			e.departed(l)
 			return
 		}

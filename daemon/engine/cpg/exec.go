@@ -121,7 +121,7 @@ func (e *Engine) execJoinList(from totem.NodeID, msg []byte, foreign bool) {
 	e.api.Log().Debugf("got joinlist message from node %d", uint32(from))
 	for i := range list.Len() {
 		if len(e.sync.collected) >= maxCollected {
-			e.api.Log().Errorf("truncating the joinlist of node %d: too many entries", uint32(from))
+			e.api.Log().Errorf("truncating the joinlist of node %d: too many entries; the limit is %d", uint32(from), maxCollected)
 			return
 		}
 		x := list.At(i)

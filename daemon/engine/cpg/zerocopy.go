@@ -86,10 +86,10 @@ func mapZeroCopy(path string, size uint64, uid, there, all int) (z *zeroCopy, er
 		}
 	}()
 	if size < ipcmsg.CPGZCOverhead || size > maxZeroCopyBytes {
-		return nil, fmt.Errorf("%w: %d bytes", errZeroCopySize, size)
+		return nil, fmt.Errorf("%w: %d bytes, not %d to %d", errZeroCopySize, size, ipcmsg.CPGZCOverhead, maxZeroCopyBytes)
 	}
 	if there >= maxZeroCopy || all >= maxZeroCopyAll {
-		return nil, fmt.Errorf("%w: %d of this client, %d in all", errZeroCopyCount, there, all)
+		return nil, fmt.Errorf("%w: %d of this client, %d in all; the limits are %d and %d", errZeroCopyCount, there, all, maxZeroCopy, maxZeroCopyAll)
 	}
 	if err := unix.Ftruncate(fd, int64(size)); err != nil {
 		return nil, fmt.Errorf("truncate %q: %w", path, err)

@@ -8,6 +8,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // readOnlyMark ends the patterns of a read-only client. To earlier releases it is a pattern that matches nothing.
@@ -19,7 +20,7 @@ const (
 	byteCost  = time.Microsecond
 	maxDebt   = 500 * time.Millisecond
 
-	maxPatterns = 64
+	maxPatterns = ipcmsg.MaxReadOnlyPatterns
 	// maxEffort bounds a node's work for one such query. A key costs 1, and a match the length of its pattern. The
 	// queries of corosync-status reach maxAnswer first.
 	maxEffort = 1 << 19

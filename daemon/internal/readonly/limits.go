@@ -4,12 +4,13 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Limits of one connection.
 const (
-	MaxIterators  = 4 // each may hold a copy of the process table, or of the names of all statistics
-	MaxTrackers   = 8
+	MaxIterators  = ipcmsg.MaxReadOnlyIterators // each may hold a copy of the process table, or of the names of all statistics
+	MaxTrackers   = ipcmsg.MaxReadOnlyTrackers
 	MaxQueueBytes = 4 << 20
 )
 

@@ -9,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/lcr/internal/saf/ckpt"
 	"github.com/corosync-go/corosync/libcorosync-go/component"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Requests of libSaCkpt. The answer has the next number, but for that to a synchronous open.
@@ -41,7 +42,7 @@ const (
 	// maxRead is what fits into the library's memory for answers.
 	maxRead = 1<<20 - 64
 	// maxIterations bounds those of one client.
-	maxIterations = 1024
+	maxIterations = ipcmsg.MaxCheckpointIterators
 )
 
 // Kinds of sections that an iteration gives.

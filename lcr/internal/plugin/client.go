@@ -3,6 +3,7 @@ package plugin
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"os"
 	"sync"
 	"time"
@@ -11,11 +12,12 @@ import (
 
 	"github.com/corosync-go/corosync/lcr/internal/openais"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Bounds of clients.
 const (
-	maxClients = 256
+	maxClients = ipcmsg.MaxServiceClients
 	// maxQueue bounds the events that a client has not read.
 	maxQueue = 64 << 20
 	// retry is how often events are offered again to a client whose memory is full.
@@ -54,6 +56,19 @@ type clients struct {
 	native *openais.Host
 	// refuses says that a request cannot be served now.
 	refuses func(function uint32) bool
+
+	// warn, if set, writes to the daemon's log without blocking.
+	warn                 func(text string)
+	refusedAt, overrunAt time.Time
+}
+
+// atLimit logs a limit, unless it has just done so. The client itself learns only a result code.
+func (s *clients) atLimit(last *time.Time, format string, args ...any) {
+	const interval = 10 * time.Second
+	if s.warn != nil && time.Since(*last) >= interval {
+		*last = time.Now()
+		s.warn(fmt.Sprintf(format, args...))
+	}
 }
 
 // accept takes clients that the daemon passes on, until the daemon has ended.
@@ -115,6 +130,7 @@ func (s *clients) enter(hello []byte, fd int) *client {
 		return nil
 	}
 	if len(s.all) >= maxClients {
+		s.atLimit(&s.refusedAt, "refusing a client: the limit of %d connections is reached", maxClients)
 		p.Refuse(unix.EMFILE)
 		return nil
 	}
@@ -339,6 +355,7 @@ func (s *clients) event(id uint64, msg []byte) {
 	swap(msg)
 	c.queue = append(c.queue, msg)
 	if c.queued += len(msg); c.queued > maxQueue {
+		s.atLimit(&s.overrunAt, "disconnecting pid %d: its unread events exceed the limit of %d MiB", c.conn.Credentials().PID, maxQueue>>20)
 		s.end(c)
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	sd "github.com/coreos/go-systemd/v22/daemon"
 
 	"github.com/corosync-go/corosync/lcr/internal/openais"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 )
 
@@ -19,7 +20,9 @@ func runNative(ctx context.Context, set Settings, number int) error {
 	debug.SetGCPercent(gcPercent)
 	life, end := context.WithCancelCause(ctx)
 	defer end(nil)
-	programs := &clients{l: coroipc.Inherit(-1), all: make(map[uint64]*client)}
+	log := hostio.NewLog(set.Name)
+	defer log.Close()
+	programs := &clients{l: coroipc.Inherit(-1), all: make(map[uint64]*client), warn: log.Warning}
 	programs.native = openais.New(set.Name, programs)
 	_, _ = sd.SdNotify(false, fmt.Sprintf("X_SERVICE_1X=%d", number)) // whose clients the daemon is to pass on
 	err := programs.native.Run(life, func() {

@@ -81,7 +81,7 @@ func Run(ctx context.Context, set Settings) error {
 	s.round.plugin = func(kind uint16, number uint32, body []byte) { s.in.Put(frame(kind, number, 0, body)) }
 	s.round.send, s.round.random = s.out.Put, random
 	s.clients = clients{
-		l: coroipc.Inherit(-1), all: make(map[uint64]*client), refuses: s.refuses,
+		l: coroipc.Inherit(-1), all: make(map[uint64]*client), refuses: s.refuses, warn: s.log.Warning,
 		plugin: func(kind uint16, number uint32, client uint64, body []byte) {
 			s.in.Put(frame(kind, number, client, body))
 		},

@@ -2,7 +2,7 @@ package plugin
 
 import (
 	"encoding/binary"
-	"errors"
+	"fmt"
 	"slices"
 )
 
@@ -63,7 +63,7 @@ type held struct {
 // maxHeld bounds the messages that wait.
 const maxHeld = 1 << 16
 
-var errHeld = errors.New("too many messages queued during synchronization")
+var errHeld = fmt.Errorf("too many messages queued during synchronization; the limit is %d", maxHeld)
 
 func nodes(list []member) []uint32 {
 	ids := make([]uint32, 0, len(list))

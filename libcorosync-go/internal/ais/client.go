@@ -2,15 +2,18 @@ package ais
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"sync"
+	"syscall"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/coroipc"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/instance"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Service is one of them.
@@ -42,6 +45,7 @@ func Dial(ctx context.Context, s Service) (*Client, error) {
 	if err != nil {
 		return nil, call.Failed(err, call.Reasons{
 			cserr.NotSupported: "the service is not running on this node: corosync-cfgtool --load openais_" + s.Name + " starts it",
+			cserr.Access:       "permission denied: the service needs full access; see uidgid in corosync.conf",
 		}, "%s: connect", s.Name)
 	}
 	c.main = main
@@ -50,6 +54,10 @@ func Dial(ctx context.Context, s Service) (*Client, error) {
 
 func (c *Client) dial(ctx context.Context) (*conn.Conn, error) {
 	t, err := coroipc.Dial(c.daemon.Select(ctx), c.service.Number, conn.DefaultMaxMessage)
+	if errors.Is(err, syscall.EMFILE) {
+		limit := fmt.Sprintf("the service has reached its limit of %d connections on this node", ipcmsg.MaxServiceClients)
+		return nil, call.Failed(err, call.Reasons{cserr.NoResources: limit}, "%s: connect", c.service.Name)
+	}
 	if err != nil {
 		return nil, err
 	}

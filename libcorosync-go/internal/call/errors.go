@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"syscall"
 
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -43,8 +44,9 @@ var usual = Reasons{
 // connecting are the reasons of a connection that fails, with those of the service.
 func connecting(service Reasons) Reasons {
 	all := Reasons{
-		cserr.TryAgain: "the daemon is starting, try again",
-		cserr.Access:   "permission denied: see uidgid in corosync.conf",
+		cserr.TryAgain:    "the daemon is starting, try again",
+		cserr.Access:      "permission denied: see uidgid in corosync.conf",
+		cserr.NoResources: "the daemon has reached a connection limit; its log names the limit and its value",
 	}
 	maps.Copy(all, service)
 	return all
@@ -69,6 +71,12 @@ func (e *Error) Error() string { return e.attempt + ": " + e.reason() }
 func (e *Error) reason() string {
 	if errors.Is(e.cause, context.Canceled) || errors.Is(e.cause, context.DeadlineExceeded) {
 		return e.cause.Error()
+	}
+	if text := ownFileLimit(e.cause); text != "" {
+		return text
+	}
+	if dial, ok := errors.AsType[*Error](e.cause); ok && errors.Is(dial, syscall.EMFILE) {
+		return dial.reason() // the call needed another connection
 	}
 	code := cserr.From(e.cause)
 	if conn.NotRunning(e.cause) {

@@ -9,15 +9,16 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // Bounds of the state.
 const (
 	// MaxBytes is the memory of all checkpoints: data, names, and some for each section.
-	MaxBytes = 512 << 20
+	MaxBytes = ipcmsg.MaxCheckpointBytes
 	// MaxCheckpoints is how many there are.
-	MaxCheckpoints = 1 << 16
+	MaxCheckpoints = ipcmsg.MaxCheckpoints
 	// MaxName is how many bytes a name has.
 	MaxName = 256
 

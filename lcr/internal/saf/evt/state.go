@@ -7,15 +7,16 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // Bounds of the state.
 const (
 	// MaxKept is the memory of the events that are kept.
-	MaxKept = 64 << 20
+	MaxKept = ipcmsg.MaxRetainedEventBytes
 	// MaxChannels is how many there are.
-	MaxChannels = 1 << 16
+	MaxChannels = ipcmsg.MaxEventChannels
 	// MaxName is how many bytes a name has, MaxData an event.
 	MaxName = 256
 	MaxData = 65536

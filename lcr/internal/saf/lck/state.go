@@ -7,15 +7,16 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // Bounds of the state.
 const (
 	// MaxLocks is how many locks are held and waited for. The client library of openais tells programs this number.
-	MaxLocks = 4096
+	MaxLocks = ipcmsg.MaxLocks
 	// MaxOpens is how often resources are open.
-	MaxOpens = 1 << 16
+	MaxOpens = ipcmsg.MaxOpenLockResources
 	// MaxName is how many bytes a name has.
 	MaxName = 256
 )

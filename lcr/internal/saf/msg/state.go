@@ -8,22 +8,23 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 // Bounds of the state. The first two are those that the library of openais tells programs.
 const (
-	MaxArea  = 128000 // bytes of one priority
+	MaxArea  = ipcmsg.MaxQueuePriorityBytes // bytes of one priority
 	MaxQueue = 512000
 	// MaxMessage is the data of one message.
-	MaxMessage = 64 << 10
-	MaxQueues  = 1024
-	MaxGroups  = 256
+	MaxMessage = ipcmsg.MaxQueueMessageBytes
+	MaxQueues  = ipcmsg.MaxQueues
+	MaxGroups  = ipcmsg.MaxQueueGroups
 	// MaxMembers is the room that the library has for a notification.
-	MaxMembers = 16
+	MaxMembers = ipcmsg.MaxQueueGroupMembers
 	MaxName    = 256
 	// MaxSenders is how many programs wait for a reply.
-	MaxSenders = 1 << 16
+	MaxSenders = ipcmsg.MaxPendingReplies
 )
 
 // Change says what has become of a queue in a group.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Kind says what the first expiration of a timer means.
@@ -25,7 +26,7 @@ type Attributes struct {
 }
 
 // MaxTimers is how many a client has. A timer that has expired for good counts until it is cancelled, or its place is needed.
-const MaxTimers = 4096
+const MaxTimers = ipcmsg.MaxTimers
 
 // Expiration tells a client that a timer has expired.
 type Expiration struct {

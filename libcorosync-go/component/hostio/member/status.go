@@ -97,7 +97,7 @@ func (c *Core) Rejection() error {
 		return c.Refusal()
 	}
 	if changes, bytes := c.machine.Backlog(); c.gate.awaited != 0 && (changes >= maxGatedChanges || bytes >= maxGatedBytes) {
-		return WaitingError("for fencing, and its queue is full")
+		return WaitingError(fmt.Sprintf("for fencing, and its queue is full; the limit is %d changes or %d MiB", maxGatedChanges, maxGatedBytes>>20))
 	}
 	return nil
 }
