@@ -57,6 +57,8 @@ type LinkStats struct {
 	UpCount   uint32 `stat:"up_count" handover:"UpCount"`
 	// PingLoss is the percentage of the last 64 pings that were lost while the link was up. libknet does not have it.
 	PingLoss uint32 `handover:"-"`
+	// RoundTrip is that of the last few seconds, in microseconds. LatencyAve takes many minutes to follow a change.
+	RoundTrip uint32 `handover:"-"`
 }
 
 func (s *LinkStats) reset() { *s = LinkStats{DownCount: s.DownCount, UpCount: s.UpCount} }
@@ -71,6 +73,7 @@ func (l *link) counters() LinkStats {
 	s.RxTotalBytes = s.RxDataBytes + s.RxPingBytes + s.RxPongBytes + s.RxPMTUBytes
 	s.TxTotalErrors = uint64(s.TxDataErrors)
 	s.PingLoss = l.pings.percent()
+	s.RoundTrip = uint32(l.live.RoundTrip() / time.Microsecond)
 	t := &l.live.Latency
 	s.LatencyAve, s.LatencySamples = uint32(t.Average()/time.Microsecond), t.Samples
 	if s.LatencyMin, s.LatencyMax = t.Min, t.Max; t.Samples == 0 {

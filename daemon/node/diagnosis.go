@@ -270,6 +270,7 @@ func (n *Node) registerDiagnosis(r *stats.Registry) {
 			t.KnetLinks(func(id totem.NodeID, link int, l knetlib.LinkStats) {
 				if o.Under(fmt.Sprintf("node%d.link%d.", id, link)) {
 					o.Uint32("ping_loss", l.PingLoss)
+					o.Uint32("round_trip", l.RoundTrip)
 				}
 			})
 		})

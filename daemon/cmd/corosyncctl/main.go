@@ -7,12 +7,16 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/urfave/cli/v2"
+
 	"github.com/corosync-go/corosync/daemon/internal/ctl"
 	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 func main() {
+	cli.HelpPrinter = hostio.FitHelp(cli.HelpPrinter)
 	version.HandleFlag("corosyncctl")
 	if err := fips.FollowKernel(); err != nil {
 		fmt.Fprintln(os.Stderr, "corosyncctl:", err)

@@ -76,13 +76,9 @@ func millis(ms int64) string {
 	return fmt.Sprintf("%.1f s", float64(ms)/1000)
 }
 
-// sentence describes the fact, as observed between nodes and peers, to an administrator. It is empty for an unknown kind.
-func (f *fact) sentence(name namer, nodes, peers []uint32) string {
-	node, peer := name.list(nodes), name.list(peers)
-	host, running := "host", peer+" was"
-	if len(peers) > 1 {
-		host, running = "hosts", "they were"
-	}
+// sentence describes the fact to an administrator. It is empty for an unknown kind.
+func (f *fact) sentence(name func(uint32) string) string {
+	node, peer := name(f.Node), name(f.Peer)
 	switch f.Kind {
 	case factStopped:
 		return node + " shut its daemon down in order."
@@ -119,9 +115,9 @@ func (f *fact) sentence(name namer, nodes, peers []uint32) string {
 	case factRejected:
 		return fmt.Sprintf("%s rejected the packets of %s%s.", node, peer, detail(f.Text))
 	case factRefused:
-		return fmt.Sprintf("The %s of %s refused packets from %s, so no daemon was listening or a firewall rejects them.", host, peer, node)
+		return fmt.Sprintf("The host of %s refused packets from %s, so no daemon was listening or a firewall rejects them.", peer, node)
 	case factUnheard:
-		return fmt.Sprintf("%s received no traffic from %s, although %s running.", node, peer, running)
+		return fmt.Sprintf("%s received no traffic from %s, although %s was running.", node, peer, peer)
 	case factLoss:
 		return fmt.Sprintf("%d of %d probes from %s to %s were lost at random.", f.Sent-f.Answered, f.Sent, node, peer)
 	case factBlackHole:

@@ -231,12 +231,7 @@ func (r *Recorder) joined(rec *record) {
 	if len(rec.Joined) == 0 {
 		rec.Summary = "the ring was formed again with the same members, at the request of another node"
 	}
-	for _, id := range rec.Joined[:min(len(rec.Joined), maxEvidence)] {
-		if last := r.lastDeparture(id); last != nil {
-			rec.Evidence = append(rec.Evidence, fmt.Sprintf("%s was absent for %s; see incident %d.",
-				r.name(id), millis(rec.Time.Sub(last.Time).Milliseconds()), last.ID))
-		}
-	}
+	rec.Evidence = append(rec.Evidence, r.absenceEvidence(rec)...)
 	r.returned(rec.Joined)
 	r.add(rec)
 	r.update(rec)

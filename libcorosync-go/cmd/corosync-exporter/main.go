@@ -16,10 +16,12 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 func main() {
+	cli.HelpPrinter = termtext.FitHelp(cli.HelpPrinter)
 	app := &cli.App{
 		Name:            "corosync-exporter",
 		Usage:           "export corosync metrics to Prometheus",

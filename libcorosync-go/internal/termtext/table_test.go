@@ -22,3 +22,10 @@ func TestTableLayouts(t *testing.T) {
 		}
 	}
 }
+
+func TestHelp(t *testing.T) {
+	const help = "OPTIONS:\n  -w  refresh every second\n"
+	if got := wrapHelp(help, 20); got != "OPTIONS:\n  -w  refresh every\n      second\n" || wrapHelp(help, 0) != help {
+		t.Error(got)
+	}
+}

@@ -26,6 +26,7 @@ var pacemakerMessages = []string{
 	`(?:Calculated transition \d|Processing graph \d|Transition \d+ \(Complete=).*`,
 	`Transition -?\d+ (?:aborted(?:: [\w ]+| by \S+)|action \d+ \(\S+ on \S+\):? [\w ':]+)`,
 	`(?:High|Moderate) (?:CPU|CIB) load detected: [\d.]+`,
+	`Only \d+ of \d+ active cluster nodes .*`,
 	// Resources
 	`(?:Actions: | ?\* )?(?:Start|Stop|Move|Restart|Recover|Promote|Demote|Migrate|Leave)\s+\S+\s+\([\w .>-]+\)`,
 	`(?:Initiating|Requesting local execution of) \S+ operation .*`,
@@ -36,6 +37,7 @@ var pacemakerMessages = []string{
 	`(?:We were allegedly just fenced|Total timeout set to|Couldn't find anyone to fence|Scheduling [Nn]ode \S+ for|Fencing update \d+) .*`,
 	`(?:Actions: | ?\* )Fence \(\w+\) \S+`, `Cluster node \S+ will be fenced: peer [a-z ]+`,
 	`Operation '\w+' [\w \[\].@-]+(?:: [\w ]+)?`, `Peer \S+ was (?:not )?terminated \(\w+\) [\w .@-]+(?:: [\w ]+)?`,
+	`Added '\S+' to device list .*`, `Blind faith: [a-z ]+`,
 	// The CIB and attributes
 	`Diff: (?:---|\+\+\+) [\d.]+`, `(?:Forwarding|Completed) cib_\w+ operation`, `Setting [\w#.:-]+\[[\w.:-]+\]`,
 	// Processes

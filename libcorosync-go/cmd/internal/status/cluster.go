@@ -96,6 +96,7 @@ type Link struct {
 	Lost  float64 `json:"lost"`
 	Downs uint32  `json:"downs"` // how often it went down
 
+	roundTrip    uint32 // of the last few seconds, in microseconds; 0 before release 0.4.0
 	pings, pongs uint64
 	lately       bool // Lost is that of the last looks
 	measured     bool // by the daemon

@@ -51,7 +51,7 @@ func (n *Node) linkQuality() (millis, percent float64, measured bool) {
 	sums := map[int]sum{}
 	for _, l := range n.Links {
 		if s := sums[l.Number]; l.Up {
-			sums[l.Number] = sum{s.paths + 1, s.millis + float64(l.Latency)/1000, s.percent + 100*l.Lost}
+			sums[l.Number] = sum{s.paths + 1, s.millis + float64(cmp.Or(l.roundTrip, l.Latency))/1000, s.percent + 100*l.Lost}
 		}
 	}
 	for _, s := range sums {

@@ -250,7 +250,9 @@ func (n *Node) fill(a *view.View) {
 		get := func(what string) uint64 { return number(a.Keys[link+what]) }
 		l.Up, l.Latency, l.MTU = get("connected") != 0, uint32(get("latency_ave")), uint32(get("mtu"))
 		l.Downs, l.pings, l.pongs = uint32(get("down_count")), get("tx_ping_packets"), get("rx_pong_packets")
-		if loss, ok := a.Keys[strings.Replace(link, "knet", "links", 1)+"ping_loss"]; ok {
+		recent := strings.Replace(link, "knet", "links", 1)
+		l.roundTrip = uint32(number(a.Keys[recent+"round_trip"]))
+		if loss, ok := a.Keys[recent+"ping_loss"]; ok {
 			l.Lost, l.lately, l.measured = float64(number(loss))/100, true, true
 		} else if l.Downs == 0 {
 			l.Lost = part(l.pings, l.pongs)

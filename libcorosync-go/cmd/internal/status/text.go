@@ -24,6 +24,10 @@ func (c *Cluster) Text(w io.Writer) {
 	fmt.Fprintln(w)
 	c.tables(w)
 	c.findingsText(w, c.Findings, false)
+	if c.width > 0 { // the first lines have probably scrolled away
+		fmt.Fprintln(w)
+		c.summaryText(w)
+	}
 }
 
 func (c *Cluster) tables(w io.Writer) {

@@ -66,8 +66,9 @@ func TestGroupLabels(t *testing.T) {
 
 func TestChartHistory(t *testing.T) {
 	var b board
-	c := assessed(healthy())
-	c.Nodes[0].Links[0].Lost, c.Nodes[0].Links[0].Latency = 0.5, 1750
+	v := healthy()
+	v[0].Keys["stats.links.node2.link0.ping_loss"], v[0].Keys["stats.links.node2.link0.round_trip"] = "50", "1750"
+	c := assessed(v)
 	for range kept + 1 {
 		c.Time = c.Time.Add(time.Second)
 		b.take(c, nil)

@@ -156,7 +156,7 @@ function drawLinks(c) {
 	if (numbers.length === 0) return fill("links", make("p", { class: "soft" }, "Link statistics require the knet transport."));
 	if (c.nodes.length > 16) return fill("links", ...numbers.map(number => map(c, number)));
 	fill("links", ...numbers.map(number => make("div", {},
-		make("h3", {}, `Link ${number}, latency in ms`),
+		make("h3", {}, `Link ${number}, long-term mean latency in ms`),
 		make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": `Link ${number}` },
 			make("table", { class: "matrix" },
 				make("thead", {}, make("tr", {}, make("th", {}, "from \\ to"),
