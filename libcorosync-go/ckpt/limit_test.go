@@ -4,10 +4,10 @@ package ckpt_test
 
 import (
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ckpt"
-	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/tests/onenode"
 )
 
@@ -16,7 +16,7 @@ func TestClientLimitIsNamed(t *testing.T) {
 	for range 256 {
 		client, err := ckpt.Dial(ctx)
 		if err != nil {
-			if want(t, err, cserr.NoResources); !strings.Contains(err.Error(), "limit of 256 connections") {
+			if want(t, err, syscall.EMFILE); !strings.Contains(err.Error(), "limit of 256 connections") {
 				t.Error(err)
 			}
 			return

@@ -81,6 +81,8 @@ func (e *Error) reason() string {
 	code := cserr.From(e.cause)
 	if conn.NotRunning(e.cause) {
 		code = NotRunning
+	} else if errors.Is(e.cause, syscall.EMFILE) {
+		code = cserr.NoResources // for the text only: the result code stays that of the C library
 	}
 	if s := e.reasons[code]; s != "" {
 		return s
