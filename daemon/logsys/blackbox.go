@@ -28,6 +28,8 @@ type blackbox struct {
 	read  int // word index of the oldest chunk
 	write int // word index where the next goes
 	used  int // words in use
+
+	overwritten uint64 // words that have left the ring
 }
 
 const (
@@ -68,7 +70,12 @@ func (b *blackbox) add(r *Record) {
 	p = ne.AppendUint64(p, uint64(r.Time.Nanosecond()))
 	p = ne.AppendUint32(p, uint32(len("%s")+1+len(msg)+1))
 	p = append(append(append(p, "%s\x00"...), msg...), 0)
+	b.store(p)
+}
 
+// store appends a chunk with payload p.
+func (b *blackbox) store(p []byte) {
+	ne := binary.NativeEndian
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	need := chunkHeaderWords + (len(p)+3)/4
@@ -77,6 +84,7 @@ func (b *blackbox) add(r *Record) {
 		old := chunkHeaderWords + (int(b.words[b.read])+3)/4
 		b.read = (b.read + old) % len(b.words)
 		b.used -= old
+		b.overwritten += uint64(old)
 	}
 	at := b.write
 	put := func(w uint32) {
