@@ -98,6 +98,9 @@ func (n *Node) Hand(s *handover.State) {
 	}
 	n.watch()
 	n.resumeDiagnosis()
+	// The log is quiet until the upgrade is committed, so tracing seems to be off.
+	n.env.Turns.Next(n.driver.FollowLog)
+	n.env.Turns.Next(n.router.FollowLog)
 }
 
 // reopen is the part of Start before the network.
