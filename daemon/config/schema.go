@@ -441,6 +441,20 @@ var Schema = []Key{
 		Interval at which the process must report. A report that is late by half the interval counts as a failure.
 		libsam sets the key from the interval that the application requests, so it is rarely written here.`},
 
+	{Name: "nozzle.name", Type: str, Help: `
+		Name of the network interface, at most 15 bytes. Without it there is no device. Choose a name that no other
+		interface of any node has.`},
+	{Name: "nozzle.ipaddr", Type: str, Help: `
+		Network of the device, which is required and must not overlap another one. The node ID replaces the host part of
+		an IPv4 address: with 192.168.9.0 and ipprefix 24, node 5 gets 192.168.9.5. An IPv6 address must end in two
+		colons, to which the node ID is appended in hexadecimal.`},
+	{Name: "nozzle.ipprefix", Type: str, Help: `
+		Prefix length of the network, which is required: 8 to 30 for IPv4, and 8 to 64 for IPv6. Node IDs are truncated
+		to the host part, so leave enough bits for the highest one.`},
+	{Name: "nozzle.macaddr", Type: str, Default: "54:54:01:00:00:00", Help: `
+		MAC address of the device. The node ID replaces its last two bytes, by which frames are routed. Change it only
+		if the default conflicts with another address.`},
+
 	{Name: "logging.to_stderr", Type: str, Default: "yes", Help: `
 		Whether to log to standard error, which exists only in the foreground (corosync -f). Set no if a supervisor
 		would record each line a second time.`},

@@ -14,12 +14,16 @@ func (h *Handle) Echo(to NodeID, id uint8, large bool) {
 	if n == nil || h.closed {
 		return
 	}
+	h.requestEcho(n, probeIDsBelow+uint16(id%echoIDs), large)
+}
+
+func (h *Handle) requestEcho(n *host, field uint16, large bool) {
 	for _, l := range h.set.Policy.choose(nil, n, h.routes.turn) {
 		length := packet.ProbeLen
 		if large {
 			length = min(l.mtu.ProbeLength(), largeEcho)
 		}
-		packet.PutProbe(h.control(n, length), uint16(h.set.Node), l.local.id, probeIDsBelow+uint16(id%echoIDs))
+		packet.PutProbe(h.control(n, length), uint16(h.set.Node), l.local.id, field)
 		l.stats.TxPMTUBytes += h.sendControl(l)
 		l.stats.TxPMTUPackets++
 	}

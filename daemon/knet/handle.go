@@ -63,6 +63,7 @@ type Handle struct {
 	own         LinkStats     // of messages to all, which this node gets too
 	sent        net.SendStats // by links that are gone
 	mtu         int           // smallest fragment size of all links that are up, as it was told last
+	tunnel      Tunnel
 }
 
 // host is another node.
@@ -84,6 +85,9 @@ type host struct {
 
 	runs     incarnation.Peer `handover:"incarnations,optional"`
 	evidence Evidence         `handover:"-"`
+
+	tunnels bool        `handover:"tunnels,optional"` // it tells nozzle frames from other messages
+	queue   tunnelQueue `handover:"-"`
 }
 
 func (h *host) String() string {
@@ -109,6 +113,7 @@ func New(env Env, handler Handler) *Handle {
 	h.alarm = env.Turns.NewAlarm(h.tick)
 	h.in.box = net.NewInbox(inboxSize)
 	h.crypt.clear = true
+	h.tunnel.h = h
 	return h
 }
 

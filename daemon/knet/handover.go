@@ -46,6 +46,7 @@ func (n *host) hand(s *handover.State) {
 	}
 	s.Value("host", n)
 	s.Value("heard", &heard)
+	n.handle.tunnel.handQueue(s, n)
 	for i, l := range n.links {
 		if l == nil {
 			continue

@@ -158,7 +158,7 @@ func (h *Handle) check(l *link, now clock.Instant, retry bool) {
 // is told 0 until the first message goes to it, however many the others have had by then.
 func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
 	p := packet.PingHeader{Link: l.local.id, Time: int64(now), Seq: h.out.seq, Timed: timed, Expands: true, Relays: h.relay.enabled}
-	p.Incarnation = h.env.Incarnation
+	p.Incarnation, p.Tunnels = h.env.Incarnation, true
 	if timed && !l.host.told {
 		p.Seq = 0
 	}

@@ -171,6 +171,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		n.rx.Ping(ping.Seq, ping.Timed)
 		n.learn(ping.Expands)
 		n.relays = ping.Relays
+		n.tunnels = ping.Tunnels || !ping.Expands // libknet sets neither
 		if l.live.Seen(h.in.now) {
 			h.ping(l, h.in.now, true)
 		} else if h.set.Node > n.ID {
@@ -211,6 +212,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 			h.probeReply(n.ID, uint8(size), size&largeProbe != 0)
 		}
 		h.echoed(n.ID, size)
+		h.tunnel.replied(n, size)
 		l.mtu.Reply(int(size))
 		h.resized(l)
 		h.wake(l)
@@ -262,6 +264,8 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 		return err
 	case err != nil:
 		return nil // no news
+	case head.Channel != 0 && head.Channel < packet.RelayData:
+		return h.tunnel.receive(n, &head, message)
 	}
 	borrowed := head.Fragments > 1
 	if head.Compress != 0 {

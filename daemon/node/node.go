@@ -17,6 +17,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/confsync"
 	"github.com/corosync-go/corosync/daemon/internal/egress"
+	"github.com/corosync-go/corosync/daemon/internal/nozzle"
 	"github.com/corosync-go/corosync/daemon/ipcserver"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
@@ -93,6 +94,8 @@ type Env struct {
 	Diagnosis *Diagnosis
 	// ConfigSync, optional, enables configuration transactions.
 	ConfigSync *ConfigSync
+	// Nozzle lets the nozzle section create a network interface. It requires Loop.
+	Nozzle bool
 
 	// OnReady, optional, is called when clients are admitted for the first time.
 	OnReady func()
@@ -149,6 +152,7 @@ type Node struct {
 	provider  *provider.Engine   // nil if it is built in, or none
 	votes     *votequorum.Engine // nil unless it is the provider
 	groups    *cpg.Engine        // nil until it is loaded
+	nozzle    *nozzle.Device     // nil without Env.Nozzle or knet
 	diagnosis diagnosis
 
 	configSync  *confsync.Sync // nil without Env.ConfigSync
@@ -188,6 +192,7 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	env.Turns.OnTurnEnd(n.flushMap)
 	n.newRouter()
 	n.stats = n.newStats()
+	n.newNozzle()
 	if env.Loop != nil {
 		env.Loop.Early(n.driver.Hungry)
 	}
@@ -348,6 +353,9 @@ func (n *Node) Start() error {
 	n.startDiagnosis()
 	n.configureRelay()
 	err := n.driver.Start()
+	if err == nil {
+		n.configureNozzle()
+	}
 	n.env.Turns.Next(n.inspect)
 	return err
 }

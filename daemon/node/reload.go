@@ -100,6 +100,7 @@ func (r *reloader) commit(request *reloadRequest) {
 		return
 	}
 	n.config = next
+	n.configureNozzle()
 	run.warnings = append(restartWarning(restart), run.warnings...)
 	if next.Crypto.Equal(&run.old) {
 		r.complete(nil)

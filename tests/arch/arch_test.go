@@ -58,7 +58,7 @@ var layers = []struct {
 	{paths: []string{"daemon/guardian"}},
 	{paths: []string{"daemon/icmap", "daemon/objdb"}, among: true},
 	{paths: []string{"daemon/config"}},
-	{paths: []string{"daemon/internal/confapi", "daemon/internal/confedit"}},
+	{paths: []string{"daemon/internal/confapi", "daemon/internal/confedit", "daemon/internal/nozzleconf"}},
 	{paths: []string{"daemon/internal/conflint", "daemon/internal/confconvert"}},
 	{paths: []string{"daemon/internal/incarnation"}},
 	{paths: []string{"daemon/knet"}, among: true},
@@ -72,6 +72,7 @@ var layers = []struct {
 	{paths: []string{"daemon/service/servicetest"}}, // a ring of engines for their tests
 	{paths: []string{"daemon/engine", "daemon/ipcserver"}, among: true},
 	{paths: []string{"daemon/component"}},
+	{paths: []string{"daemon/internal/nozzle"}},
 	{paths: []string{"daemon/node"}, among: true},
 	{paths: []string{"daemon/internal/health", "daemon/lab"}},
 	{paths: []string{"daemon/internal/server"}},

@@ -18,7 +18,7 @@ type confMeans = map[string]string
 
 func confProbes() []confProbe {
 	return slices.Concat(confTimerProbes(), confLossProbes(), confPublishedProbes(), confTransportProbes(), confKnetProbes(),
-		confLinkProbes(), confQuorumProbes(), confProcessProbes(), confResourceProbes(), confLoggingProbes())
+		confLinkProbes(), confQuorumProbes(), confProcessProbes(), confResourceProbes(), confLoggingProbes(), confNozzleProbes())
 }
 
 func confKey(key string) func(*confLab) string { return func(l *confLab) string { return l.get(key) } }

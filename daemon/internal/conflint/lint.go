@@ -64,6 +64,7 @@ func (l *linter) meaning(cfg *config.Config) {
 	l.nodeNames()
 	l.combinations()
 	l.splitBrain()
+	l.nozzle(cfg)
 	if cfg != nil {
 		l.addresses(cfg)
 		l.consensus(cfg)

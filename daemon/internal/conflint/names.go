@@ -12,7 +12,7 @@ import (
 // sections are those whose statements are checked.
 var sections = []string{
 	"totem", "totem.interface", "nodelist", "nodelist.node", "quorum", "quorum.device", "system", "resources", "logging",
-	"logging.logger_subsys",
+	"logging.logger_subsys", "nozzle",
 }
 
 // otherSections are known, but have free or separately validated content.
@@ -104,8 +104,6 @@ func (l *linter) unknownSection(path string, s *config.Statement) {
 	i := slices.IndexFunc(known, func(k string) bool { _, word := split(k); return word == s.Name })
 	switch right := nearest(sectionWords[path], s.Name); {
 	case slices.Contains(known, name):
-	case name == "nozzle":
-		l.report(s.Line, "nozzle devices are not supported, so this section creates no interface; remove it")
 	case name == "qb":
 		l.report(s.Line, "section qb is ignored; set system.qb_ipc_type instead")
 	case i >= 0:

@@ -2,7 +2,7 @@ package server
 
 // The control messages between a daemon and its successor, on a handover.Socket:
 //
-//	old -> new   a state: first the settings, later the node
+//	old -> new   a state: first the settings, then any pieces of the blackbox, later the node
 //	new -> old   R  ready for the node; the text lists optional features
 //	             T  the node is restored, and paused
 //	             E  error

@@ -46,6 +46,8 @@ const (
 	keyForce = "runtime.replace.force"
 	// featureServices announces a daemon that upgrades the services after it has taken over.
 	featureServices = "services"
+	// featureNozzle announces a daemon that takes over the nozzle device.
+	featureNozzle = "nozzle"
 )
 
 // installed is the file that this daemon was started from. A package may have put another one in its place.
@@ -56,6 +58,7 @@ type successor struct {
 	line     *handover.Socket
 	cmd      *exec.Cmd
 	features []string
+	copied   logsys.BlackboxCursor
 	until    clock.Instant // when to give up
 	retry    clock.Instant
 	alarm    clock.Alarm
@@ -89,7 +92,11 @@ func (s *server) replace(path string) {
 		env = append(env, fmt.Sprintf("%s=%d", upgrade.ParentEnv, os.Getpid()))
 	}
 	var next *successor
-	s.offload(func() { next, err = succeed(path, env, settings) }, func() {
+	s.offload(func() {
+		if next, err = succeed(path, env, settings); err == nil {
+			err = next.copyBlackbox(s.sys)
+		}
+	}, func() {
 		switch {
 		case err != nil:
 			s.notReplaced(err)
@@ -282,8 +289,14 @@ func (s *server) turnEnd() {
 	debug.SetGCPercent(-1) // the node stands still now
 	defer debug.SetGCPercent(s.gcPercent)
 	state, err := s.save(func(state *handover.State) {
+		if slices.Contains(n.features, featureNozzle) {
+			if s.node.HandNozzle(state); state.Err() != nil {
+				return
+			}
+		}
 		s.node.Hand(state)
 		s.services.Hand(state)
+		s.handBlackbox(state)
 	})
 	if errors.Is(err, handover.ErrLater) && s.loop.Now() < n.until {
 		n.retry = s.loop.Now().Add(momentInterval)
@@ -319,6 +332,9 @@ func (s *server) handOver(n *successor, state *handover.State) error {
 	s.relay.forwardTo(n.cmd.Process.Pid)
 	s.log.Noticef("Live upgrade complete: process %d has replaced this daemon. The node was paused for %.1f ms.", n.cmd.Process.Pid,
 		float64(time.Since(begin))/float64(time.Millisecond))
+	if s.node.HasNozzle() && !slices.Contains(n.features, featureNozzle) {
+		s.log.Warningf("The nozzle device is removed, because the new daemon does not support it")
+	}
 	s.ended, s.status = true, handedOver
 	s.loop.Halt()
 	tellMainPID(n.cmd.Process.Pid, s.log)

@@ -130,7 +130,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	generator := random() // slow in FIPS mode, so it precedes the pause of a live upgrade
 	var state *handover.State
 	if from != nil {
-		if state, err = from.node(); err == nil {
+		if state, err = s.awaitNode(from); err == nil {
 			cfg, db, err = node.Settings(state, config.OS{})
 		}
 		if err != nil {
@@ -156,7 +156,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 				PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },
 			}).Update,
 		},
-		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{}, ConfigSync: s.configSync(),
+		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{}, ConfigSync: s.configSync(), Nozzle: true,
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
 		DumpBlackbox:    func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
 		DumpingBlackbox: s.dumps.busy.Load,

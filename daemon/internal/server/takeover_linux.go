@@ -133,7 +133,7 @@ func (p *predecessor) done() bool { return p.line == nil }
 
 // node asks for the node, and waits until it comes.
 func (p *predecessor) node() (*handover.State, error) {
-	if err := p.line.Send(lineReady, featureServices); err != nil {
+	if err := p.line.Send(lineReady, featureServices+" "+featureBlackbox+" "+featureNozzle); err != nil {
 		return nil, err
 	}
 	return p.line.ReceiveState()
@@ -158,8 +158,10 @@ func (p *predecessor) take() error {
 
 // takeOver restores the node and waits until it may run.
 func (s *server) takeOver(from *predecessor, state *handover.State) error {
+	s.node.HandNozzle(state)
 	s.node.Hand(state)
 	s.services.Hand(state)
+	s.handBlackbox(state)
 	if err := state.Finish(); err != nil {
 		return err
 	}

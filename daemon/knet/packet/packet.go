@@ -116,15 +116,19 @@ type DataHeader struct {
 	Incarnation uint16 `handover:"-"`
 }
 
+// Nozzle is the channel of Ethernet frames.
+const Nozzle = 1
+
 // The channels of relayed messages, which corosync does not use otherwise. A relay adds Forwarded.
 const (
-	RelayData  = 28
-	RelayProbe = 30
-	Forwarded  = 1
+	RelayNozzle = 26
+	RelayData   = 28
+	RelayProbe  = 30
+	Forwarded   = 1
 )
 
 // Relayed reports whether the message is on a relay channel.
-func (h *DataHeader) Relayed() bool { return h.Channel >= RelayData }
+func (h *DataHeader) Relayed() bool { return h.Channel >= RelayNozzle }
 
 // Put writes a Data header of node to p, which has room for DataLen bytes.
 func (h *DataHeader) Put(p []byte, node uint16) {
@@ -195,6 +199,9 @@ type PingHeader struct {
 	Relays bool
 	// Incarnation is that of the sender of the Ping, or 0. It requires Expands.
 	Incarnation uint16
+	// Tunnels says that the sender knows the nozzle channels, whose frames releases before 0.4.0 pass to Totem. It is the
+	// byte before Relays, and requires Expands.
+	Tunnels bool
 }
 
 // Put writes a whole Ping of node to p, which has room for PingLen bytes.
@@ -214,6 +221,9 @@ func (h *PingHeader) Put(p []byte, node uint16) {
 	if h.Expands {
 		p[5] = 1
 		binary.BigEndian.PutUint16(p[pingIncarnation:], h.Incarnation)
+		if h.Tunnels {
+			p[21] = 1
+		}
 		if h.Relays {
 			p[22] = 1
 		}
@@ -238,6 +248,7 @@ func ParsePing(p []byte) (PingHeader, error) {
 		Timed: p[25] == 1, Expands: p[5] == 1, Relays: relays, Incarnation: incarnation,
 	}
 	if h.Expands {
+		h.Tunnels = p[21] == 1
 		h.Time &= 1<<63 - 1 // this layout has no sign, but a damaged time can overflow
 	}
 	switch {

@@ -158,6 +158,9 @@ func (t *Transport) Relay(to totem.NodeID) totem.NodeID {
 	return totem.NodeID(t.handle.Relay(knet.NodeID(to)))
 }
 
+// Tunnel returns the channel of the nozzle device.
+func (t *Transport) Tunnel() *knet.Tunnel { return t.handle.Tunnel() }
+
 // CheckInterfaces looks at the interfaces now.
 func (t *Transport) CheckInterfaces() { t.handle.CheckInterfaces() }
 

@@ -50,6 +50,8 @@ var allowlist = []struct {
 	{scalar, `quorum\.device\.net`, `tls port algorithm tie_breaker connect_timeout force_ip_version keep_active_partition_tie_breaker`},
 	{scalar, `quorum\.device\.heuristics`, `mode timeout sync_timeout interval`},
 	{secret, `quorum\.device\.heuristics`, `exec_\w+`},
+	{word, `nozzle`, `name ipaddr macaddr`},
+	{scalar, `nozzle`, `ipprefix`},
 	{word, `system`, `state_dir`},
 	{scalar, `system`, `qb_ipc_type sched_rr priority move_to_root_cgroup allow_knet_handle_fallback`},
 	{word, `resources`, `watchdog_device`},
