@@ -202,7 +202,7 @@ func removeGroups(dir string) {
 // try runs commands as root in the system, without a terminal.
 func (s *system) try(commands string) (string, error) {
 	cmd := exec.Command("nsenter", "-t", s.pid, "--all", "env", "-i", "HOME=/root", "TERM=dumb", "LANG=C.UTF-8",
-		"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "bash", "-c", commands)
+		"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "bash", "-c", commands)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }
