@@ -18,6 +18,7 @@ func TestPacemakerLog(t *testing.T) {
 			{"", `++   <nvpair id="p" name="community" value="SECRET"/>`},
 			{"", `+  /cib/configuration/resources/primitive[@id='f']:  @value=SECRET`},
 			{"", "fence_dummy[324] stderr: [ SECRET exited with status 1 ]"},
+			{"Node n2 did not send stop result (via controller) within 150000ms (action timeout plus cluster-delay)", ""},
 			{"", "Invoked: crm_resource -v SECRET"},
 			{"Transition 1 aborted by p ", "doing modify password=SECRET: Configuration change"},
 			{"Result of start operation for db on n1: error ", "(cannot log in with SECRET)"},
