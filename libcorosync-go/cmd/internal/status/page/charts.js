@@ -23,13 +23,26 @@ function curves(field) {
 	return [list, Math.max(0, ...peaks.values())];
 }
 
-function chart(c, width, title, field) {
+// An axis has ticks, and maps a value to its share of the height.
+function linear(peak) {
+	const power = 10 ** Math.floor(Math.log10(Math.max(peak, 1))), top = power * [1, 2, 3, 4, 6, 8, 10].find(n => n * power >= peak);
+	return { ticks: [0, top / 2, top], share: v => v / top };
+}
+
+// logarithmic keeps one spike from flattening all curves.
+function logarithmic(peak, field) {
+	const least = Math.max(Math.min(...samples.map(s => Math.min(...Object.values(s[field])))), 0.01);
+	const low = Math.floor(Math.log10(least)), decades = Math.max(Math.ceil(Math.log10(peak)) - low, 1);
+	return { ticks: Array.from({ length: decades + 1 }, (_, i) => 10 ** (low + i)), share: v => Math.max(Math.log10(v) - low, 0) / decades };
+}
+
+function chart(c, width, title, field, axis = linear) {
 	const [list, peak] = curves(field);
 	if (list.length === 0) return null;
 	const height = 130, left = 44, bottom = height - 20, top = 8;
-	const power = 10 ** Math.floor(Math.log10(Math.max(peak, 1))), scale = power * [1, 2, 3, 4, 6, 8, 10].find(n => n * power >= peak);
+	const { ticks, share } = axis(peak, field);
 	const first = samples[0].time, span = Math.max(samples.at(-1).time - first, 1);
-	const x = time => (left + (width - left) * (time - first) / span).toFixed(1), y = v => bottom - (bottom - top) * v / scale;
+	const x = time => (left + (width - left) * (time - first) / span).toFixed(1), y = v => bottom - (bottom - top) * share(v);
 	// A curve is interrupted while its node does not respond.
 	const path = value => samples.map((s, i) => {
 		const joined = i > 0 && Number.isFinite(value(samples[i - 1])) && s.time - samples[i - 1].time < longestGap;
@@ -39,7 +52,7 @@ function chart(c, width, title, field) {
 		make("line", { class: "marker", x1: x(Date.parse(i.time)), x2: x(Date.parse(i.time)), y1: top, y2: bottom }, make("title", {}, i.summary)));
 	return make("div", {}, make("h3", {}, title),
 		make("svg", { viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": title },
-			...[0, scale / 2, scale].flatMap(v => [
+			...ticks.flatMap(v => [
 				make("line", { class: "axis", x1: left, x2: width, y1: y(v), y2: y(v) }),
 				make("text", { x: left - 6, y: y(v) + 4, "text-anchor": "end" }, v.toLocaleString("en", { notation: "compact" }))]),
 			make("text", { x: left, y: height - 3 }, clock(first)),
@@ -52,5 +65,6 @@ function chart(c, width, title, field) {
 function drawCharts(c) {
 	if (samples.length < 2) return;
 	const width = parseFloat(getComputedStyle(at("charts")).gridTemplateColumns);
-	fill("charts", chart(c, width, "Latency, ms", "mean_latency"), chart(c, width, "Heartbeat loss, %", "loss"), chart(c, width, "Frames sent per second", "sent"));
+	fill("charts", chart(c, width, "Latency, ms (log scale)", "mean_latency", logarithmic),
+		chart(c, width, "Heartbeat loss, %", "loss"), chart(c, width, "Frames sent per second", "sent"));
 }

@@ -116,7 +116,9 @@ function drawRing(c) {
 }
 
 function drawNodes(c) {
-	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Version", "Clients"], c.nodes.map(n => {
+	// A long table scrolls, so it starts with the missing nodes.
+	const nodes = c.nodes.length > 12 ? c.nodes.toSorted((a, b) => a.member - b.member) : c.nodes;
+	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Version", "Clients"], nodes.map(n => {
 		const state = n.member ? marked("member", "good") : planned(n.left_cause) ? marked("stopped", "planned") : marked("missing", "bad");
 		if (!n.answers) return [nameOf(c, n.id), state, ...Array(7).fill("-")];
 		const programs = {};
