@@ -125,7 +125,7 @@ func (h syncHost) Commit(c *config.Candidate, together bool) error {
 	if err != nil {
 		return err
 	}
-	h.config = next
+	h.adopt(next)
 	if together && h.votes != nil && h.router.Service(service.Votequorum) != nil {
 		h.votes.AdoptNodelist()
 	}

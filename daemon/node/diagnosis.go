@@ -49,6 +49,8 @@ type Condition struct {
 	Duplicates map[uint32]netip.Addr
 	// Behind says why the node cannot catch up with a newer configuration.
 	Behind string
+	// NozzleFailure says why the nozzle section is not in effect.
+	NozzleFailure string
 }
 
 // diagnosis holds the parts that Env.Diagnosis enables. Both are nil until their files have been read.
@@ -154,6 +156,9 @@ func (n *Node) inspect() {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
 		if n.configSync != nil {
 			c.Behind = n.configSync.Behind()
+		}
+		if n.nozzle != nil {
+			c.NozzleFailure = n.nozzle.Failure()
 		}
 		c.Detection = n.driver.Detection()
 		if network := n.inspector(); network != nil {

@@ -99,8 +99,7 @@ func (r *reloader) commit(request *reloadRequest) {
 		r.complete(err)
 		return
 	}
-	n.config = next
-	n.configureNozzle()
+	n.adopt(next)
 	run.warnings = append(restartWarning(restart), run.warnings...)
 	if next.Crypto.Equal(&run.old) {
 		r.complete(nil)
@@ -110,6 +109,12 @@ func (r *reloader) commit(request *reloadRequest) {
 	if request.follow && r.current == run {
 		r.machine.Follow()
 	}
+}
+
+// adopt makes the result of a reload or a transaction the running configuration.
+func (n *Node) adopt(next *config.Config) {
+	n.config = next
+	n.configureNozzle()
 }
 
 // complete publishes the result of the current reload, and responds to its requests.

@@ -69,7 +69,7 @@ func (m *Monitor) publish() {
 		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
 		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineDurability(m.PendingDurability()),
-		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), m.host.findings)
+		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {

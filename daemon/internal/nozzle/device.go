@@ -157,7 +157,10 @@ func (d *Device) Hand(s *handover.State) bool {
 // Exists reports whether there is an interface.
 func (d *Device) Exists() bool { return d.tap != nil }
 
-// ReadStats emits the state and the counters, unless the node has never had to do with nozzle traffic.
+// Failure returns why the latest settings are not in effect, or "".
+func (d *Device) Failure() string { return d.failure }
+
+// ReadStats emits the state and the counters, unless the node has neither a nozzle section nor nozzle traffic.
 func (d *Device) ReadStats(o *stats.Out) {
 	switch {
 	case d.busy:

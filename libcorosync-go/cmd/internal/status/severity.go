@@ -23,7 +23,7 @@ var severities = map[string]string{
 	"delivery-stuck": severityCritical, "service-failed": severityCritical, "replicas-differ": severityCritical,
 
 	"watchdog-short": severityWarning, "hung-disk": severityWarning, "quarantined": severityWarning, "durability-pending": severityWarning,
-	"duplicate-node": severityWarning, "config-behind": severityWarning, "history-diverged": severityWarning,
+	"duplicate-node": severityWarning, "config-behind": severityWarning, "history-diverged": severityWarning, "nozzle-failed": severityWarning,
 	"standstill": severityWarning, "quorum-differs": severityWarning, "restless": severityWarning, "late": severityWarning,
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
