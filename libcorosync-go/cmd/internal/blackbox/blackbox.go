@@ -28,7 +28,7 @@ func Run(ctx context.Context, env *tool.Env, services tool.Services, path string
 	before, asked := modified(path), false
 	for _, key := range []string{"runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data"} {
 		set := *env
-		set.Args = []string{"-s", key, "str", fmt.Sprint(now().Unix())}
+		set.Args = []string{"-s", key, "str", fmt.Sprint(now().UnixNano())} // only a changed value triggers a dump
 		asked = cmapctl.Run(ctx, &set, services) == tool.Success
 	}
 	for end := time.Now().Add(patience); asked && modified(path).Equal(before) && time.Now().Before(end); {
