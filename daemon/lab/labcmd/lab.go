@@ -203,15 +203,18 @@ func plural(n int, what string) string {
 	return fmt.Sprint(n, " ", what)
 }
 
-// find returns the daemon of each node. Ours is beside this program, or in PATH.
+// find returns the daemon of each node. Ours is beside this program, in the sbin of its installation, or in PATH.
 func (l *lab) find(p plan) ([]cluster.Daemon, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 	ours := filepath.Join(filepath.Dir(self), "corosync")
+	if _, err := os.Stat(ours); err != nil {
+		ours = filepath.Join(filepath.Dir(self), "../sbin/corosync")
+	}
 	if _, err := os.Stat(ours); err == nil {
-		l.bin = filepath.Dir(self)
+		l.bin = filepath.Dir(ours)
 	} else if ours, err = exec.LookPath("corosync"); err != nil && slices.Contains(p.Mix, "go") {
 		return nil, fmt.Errorf("corosync not found next to %s or in PATH; build it with `make`", self)
 	}
