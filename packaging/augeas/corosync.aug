@@ -30,8 +30,11 @@ let nest (inner:lens) =
   | [ margin . key name . del /[ \t]*(:[ \t]*)?\{/ " {" . newline
     . inner . margin . del "}" "}" . newline ] )*
 
+(* The parentheses contain U+FEFF, for which Augeas has no escape. *)
+let byte_order_mark = del /(﻿)?/ ""
+
 (* View: lns *)
-let lns = nest (nest (nest (nest (line*))))
+let lns = byte_order_mark . nest (nest (nest (nest (line*))))
 
 let files = incl "/etc/corosync/corosync.conf"
           . incl "/etc/corosync/uidgid.d/*"

@@ -41,7 +41,7 @@ set nozzle/name noz0`)
 func TestAugeasKeepsTheLayout(t *testing.T) {
 	for _, conf := range []string{
 		"totem{\nversion:2\n}\n",
-		"# Zürich {\r\n#\r\n\r\ntotem {\r\n\tversion : 2 \r\n}\r\n",
+		"\ufeff# Zürich {\r\n#\r\n\r\ntotem {\r\n\tversion : 2 \r\n}\r\n",
 		"top: a } # b\ntotem: {\n version: 2\n cluster_name:\n interface {\n }\n}\n",
 		"totem {\nversion: 2\n}\nresources {\nprocess {\nmy-app {\nstate: \"a b\"\n}\n}\n}\n",
 	} {
