@@ -446,8 +446,8 @@ var Schema = []Key{
 		interface of any node has.`},
 	{Name: "nozzle.ipaddr", Type: str, Help: `
 		Network of the device, which is required and must not overlap another one. The node ID replaces the host part of
-		an IPv4 address: with 192.168.9.0 and ipprefix 24, node 5 gets 192.168.9.5. An IPv6 address must end in two
-		colons, to which the node ID is appended in hexadecimal.`},
+		an IPv4 address: with 192.168.9.0 and ipprefix 24, node 5 gets 192.168.9.5. An IPv6 address must contain two adjacent
+		colons. The node ID, in hexadecimal, replaces what follows them.`},
 	{Name: "nozzle.ipprefix", Type: str, Help: `
 		Prefix length of the network, which is required: 8 to 30 for IPv4, and 8 to 64 for IPv6. Node IDs are truncated
 		to the host part, so leave enough bits for the highest one.`},

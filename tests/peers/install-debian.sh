@@ -18,7 +18,7 @@ packages=(
     gcc libc6-dev make valgrind iproute2 nftables util-linux procps mandoc groff man-db
     corosync libcpg-dev libcmap-dev libcfg-dev libquorum-dev libvotequorum-dev
     libsam-dev libcorosync-common-dev libqb-dev libqb-tools dbus-daemon dbus-bin
-    prometheus git libnss-systemd libnss-myhostname qemu-user spin augeas-tools
+    prometheus git libnss-systemd libnss-myhostname qemu-user spin augeas-tools iputils-ping
 )
 if [ "${1:-}" != minimal ]; then
     packages+=(
