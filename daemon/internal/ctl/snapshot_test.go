@@ -55,7 +55,6 @@ type notesCluster struct {
 }
 
 func newNotesCluster(t *testing.T, adjust func(*component.Server)) notesCluster {
-	t.Parallel()
 	server := func() *component.Server {
 		s := &component.Server{Name: "notes", Version: "1", Service: &notes{}, Durable: true}
 		adjust(s)
@@ -98,6 +97,7 @@ func (c notesCluster) awaitState(want string) {
 }
 
 // snapshot runs a subcommand on node 1, whose JSON must contain a text.
+// Tests that call it must not be parallel, because urfave/cli writes to package variables while it parses.
 func (c notesCluster) snapshot(code int, text string, args ...string) (r report) {
 	c.t.Helper()
 	var out bytes.Buffer
@@ -287,7 +287,6 @@ func TestSnapshotRestoreOutlivesCommand(t *testing.T) {
 }
 
 func TestSnapshotRestoreUnderOpenCheckpoint(t *testing.T) {
-	t.Parallel()
 	c := notesCluster{clustertest.New(t, clustertest.Options{Services: []string{"openais_ckpt"}}), t, t.TempDir() + "/backup"}
 	for _, id := range []int{1, 2} {
 		ctx := c.Node(id).Context()
@@ -311,7 +310,6 @@ func TestSnapshotRestoreUnderOpenCheckpoint(t *testing.T) {
 }
 
 func TestSnapshotIntoAnotherCluster(t *testing.T) {
-	t.Parallel()
 	file := t.TempDir() + "/backup"
 	start := func(nodes int) (notesCluster, *kv.Client) {
 		c := notesCluster{clustertest.New(t, clustertest.Options{Nodes: nodes, Services: []string{"corosync_kv"}}), t, file}
