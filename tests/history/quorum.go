@@ -32,7 +32,7 @@ const (
 	LastManStanding Property = "last-man-standing"
 )
 
-// QuorumRules says how votequorum is configured. Each node has one vote.
+// QuorumRules says how votequorum is configured.
 //
 // 3.1 has these exceptions from "never two quorate partitions", and so has what is checked here:
 //
@@ -50,6 +50,10 @@ const (
 type QuorumRules struct {
 	// Nodes is how many nodes there are.
 	Nodes int
+	// Votes, by node ID - 1, replaces one vote for each node. DeviceVotes are those of a quorum device. Neither can be
+	// combined with the options of votequorum below.
+	Votes       []int
+	DeviceVotes int
 	// Removed says that one of them may be missing in the configuration. When it comes back into that, others may lose their quorum.
 	// TwoNode holds while it is missing, also for a node that reads so while it is alone.
 	Removed bool
@@ -74,6 +78,29 @@ type QuorumRules struct {
 // splits says that the rules allow two quorate partitions.
 func (r *QuorumRules) splits() bool {
 	return r.TwoNode || r.AutoTieBreaker || r.LastManStanding > 0 || r.Expected > 0
+}
+
+// weigh returns the votes of some nodes, and those of all nodes and the device.
+func (r *QuorumRules) weigh(nodes []uint32) (own, total int) {
+	for i := range r.Nodes {
+		votes := 1
+		if r.Votes != nil {
+			votes = r.Votes[i]
+		}
+		if total += votes; slices.Contains(nodes, uint32(i+1)) {
+			own += votes
+		}
+	}
+	return own, total + r.DeviceVotes
+}
+
+// outvoted reports whether some nodes lack a majority even with the device.
+func (r *QuorumRules) outvoted(nodes []uint32) bool {
+	if r.Votes == nil && r.DeviceVotes == 0 {
+		return 2*len(nodes) <= r.least()
+	}
+	own, total := r.weigh(nodes)
+	return 2*(own+r.DeviceVotes) <= total
 }
 
 // shortestWindow is how soon the window of last_man_standing may end.
@@ -299,7 +326,11 @@ func (c *quorumChecker) quorum(v *voter, i int) {
 	if before >= 0 {
 		events = []string{v.t.at(before), v.t.at(i)}
 	}
-	if s.Quorate {
+	if c.rules.Votes != nil || c.rules.DeviceVotes > 0 {
+		if own, total := c.rules.weigh(s.Nodes); s.Quorate && c.rules.outvoted(s.Nodes) || !s.Quorate && 2*own > total {
+			c.fail(Votes, events, "quorate is %t with %d of %d votes", s.Quorate, own, total)
+		}
+	} else if s.Quorate {
 		c.granted(v, p, have, events)
 	} else {
 		staying := have

@@ -157,7 +157,7 @@ func (c *quorumChecker) stale(lives []*Life) {
 	put := func(w word) {
 		old := now[w.life]
 		now[w.life] = w
-		check(&alone[w.life], w.quorate && 2*len(w.nodes) <= c.rules.least(), w.time, tooFew, func() []string { return []string{at(old)} },
+		check(&alone[w.life], w.quorate && c.rules.outvoted(w.nodes), w.time, tooFew, func() []string { return []string{at(old)} },
 			"from %s on a node says for %v that it is quorate in a ring with too few votes; allowed are %v", lives[w.life].Node)
 		for o := range now {
 			if o == w.life {

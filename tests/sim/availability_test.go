@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/contract"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/seed"
 )
@@ -38,9 +40,7 @@ func TestRareLastingFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
-				t.Error(v)
-			}
+			available(t, faults.Draw(seed))
 		})
 	}
 }
@@ -85,7 +85,7 @@ func TestSickNodeInALossyNetwork(t *testing.T) {
 	} {
 		s := fiveMinutes(4, 5, 3000, f)
 		s.Duration, s.Faults = time.Minute, append(s.Faults, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: 5})
-		if _, a := available(t, s); a.lostQuorum || a.evicted || tooSlow(s, a.Gaps) {
+		if _, a := available(t, s); a.lostQuorum || a.evicted || a.Longest > contract.LongestStall(s) {
 			t.Errorf("%v: %v, quorum lost: %t, healthy node evicted: %t", s, a.Gaps, a.lostQuorum, a.evicted)
 		}
 	}

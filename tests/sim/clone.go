@@ -31,9 +31,9 @@ func (c *Cluster) clone(h *host, sameAddress bool) *host {
 	return twin
 }
 
-// startClone runs a clone until Heal. With the same address, half of the runs have a network that pins the address to the
+// startClone runs a clone until the episode ends. With the same address, half of the runs have a network that pins the address to the
 // original. In the others, each machine takes over a peer's ARP entry whenever it refreshes its own entry for that peer.
-func (c *Cluster) startClone(h *host, sameAddress bool) {
+func (c *episode) startClone(h *host, sameAddress bool) {
 	twin := c.clone(h, sameAddress)
 	c.Plan.Impostor = c.Plan.Impostor || sameAddress && h.cRules
 	if sameAddress && c.rnd.IntN(2) == 0 {
@@ -45,7 +45,7 @@ func (c *Cluster) startClone(h *host, sameAddress bool) {
 				c.log(h, "fault", "ARP refresh; by the clone: %t", owner == twin)
 				for _, peer := range c.hosts {
 					c.world.After(c.exp(100*time.Millisecond), func() {
-						if !c.final {
+						if c.active() {
 							owner.card.Attract(peer.card, simnet.AllLinks)
 						}
 					})
@@ -55,12 +55,12 @@ func (c *Cluster) startClone(h *host, sameAddress bool) {
 		refresh(twin)
 		c.world.After(c.exp(20*time.Second), func() { refresh(h) })
 	}
-	c.removeAtHeal(twin, h)
+	c.removeAtEnd(twin, h)
 }
 
-func (c *Cluster) removeAtHeal(twin, original *host) {
-	if !c.final {
-		c.world.After(100*time.Millisecond, func() { c.removeAtHeal(twin, original) })
+func (c *episode) removeAtEnd(twin, original *host) {
+	if c.active() {
+		c.world.After(100*time.Millisecond, func() { c.removeAtEnd(twin, original) })
 		return
 	}
 	if twin.up() {

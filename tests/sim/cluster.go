@@ -194,7 +194,7 @@ func Run(seed uint64, opt Options) *Result {
 // RunPlan makes the run of a plan.
 func RunPlan(plan Plan, opt Options) *Result {
 	if plan.Lasting {
-		r, _ := runScenario(faults.Draw(plan.Seed), opt)
+		r, _ := runScenario(faults.DrawAny(plan.Seed), opt)
 		return r
 	}
 	if plan.Service.State != "" {

@@ -32,6 +32,9 @@ func (p *Plan) quorumConf(w io.Writer) {
 	if p.Service.Arbiter > 0 {
 		fmt.Fprintf(w, "  device {\n    model: net\n    votes: 1\n    sync_timeout: %d\n  }\n", arbiterTimeout.Milliseconds())
 	}
+	if p.DeviceVotes > 0 {
+		fmt.Fprintf(w, "  device {\n    model: net\n    votes: %d\n  }\n", p.DeviceVotes)
+	}
 	if p.TwoNode && p.listed() == 2 || p.Without > 0 && p.Nodes == 3 { // as pcs does it
 		fmt.Fprint(w, "  two_node: 1\n")
 	}
@@ -48,6 +51,7 @@ func (p *Plan) rules() history.QuorumRules {
 	removes := p.Faults["remove node"] > 0
 	return history.QuorumRules{
 		Nodes: p.Nodes, Removed: removes, WaitForAll: p.WaitForAll, TwoNode: p.TwoNode || removes && p.Nodes == 3,
+		Votes: p.Votes, DeviceVotes: p.DeviceVotes,
 		AllowDownscale: p.Expected > 0, Expected: p.Expected,
 		LastManStanding: time.Duration(p.LastManStandingMs) * time.Millisecond,
 		FastestClock:    slices.Max(p.Rates),

@@ -7,13 +7,59 @@ import (
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 )
 
-// startLasting starts faults of the catalogue. They last until Heal.
-func (c *Cluster) startLasting(list []fault.Fault) {
+// episode is a cluster under faults of the catalogue.
+type episode struct {
+	*Cluster
+	ended bool
+}
+
+func (c *episode) active() bool { return !c.ended && !c.final }
+
+// repeat calls fn now and at an interval, while the episode lasts.
+func (c *episode) repeat(interval time.Duration, fn func()) {
+	c.Cluster.repeat(interval, func() {
+		if c.active() {
+			fn()
+		}
+	})
+}
+
+// after calls fn after a delay, unless the episode has ended.
+func (c *episode) after(d time.Duration, fn func()) {
+	c.world.After(d, func() {
+		if c.active() {
+			fn()
+		}
+	})
+}
+
+// end repairs the faults.
+func (c *episode) end() {
+	c.ended = true
+	c.log(nil, "fault", "ends")
+	c.net.Heal()
+	for _, h := range c.hosts {
+		for _, to := range c.hosts {
+			c.net.SetDirection(h.id, to.id, nil)
+		}
+		h.card.SetBottlenecks(simnet.Bottleneck{}, simnet.Bottleneck{})
+		if h.diskTime = 0; h.up() {
+			h.proc.endStall()
+			h.proc.goOn()
+		}
+	}
+}
+
+// startLasting starts faults of the catalogue. They last until the episode ends, or until Heal.
+func (c *Cluster) startLasting(list []fault.Fault) *episode {
+	e := &episode{Cluster: c}
 	for _, from := range c.hosts {
 		for _, to := range c.hosts {
 			conditions := c.Plan.Calm
 			for _, f := range list {
-				if f.Affects(int(from.id), int(to.id)) {
+				if f.Blocks(0, int(from.id), int(to.id)) {
+					c.net.Cut(from.id, to.id, true)
+				} else if f.Affects(int(from.id), int(to.id)) {
 					degrade(&conditions, f)
 				}
 			}
@@ -21,12 +67,13 @@ func (c *Cluster) startLasting(list []fault.Fault) {
 		}
 	}
 	for _, f := range list {
-		c.faults["lasting: "+string(f.Kind)]++
+		c.faults["scenario: "+string(f.Kind)]++
 		c.log(nil, "fault", "%v", f)
 		if f.Node != fault.AllNodes {
-			c.afflict(c.hosts[f.Node-1], f)
+			e.afflict(c.hosts[f.Node-1], f)
 		}
 	}
+	return e
 }
 
 // degrade adds a fault to the conditions of a path.
@@ -45,15 +92,22 @@ func degrade(c *simnet.Conditions, f fault.Fault) {
 }
 
 // afflict starts what a fault does to a host.
-func (c *Cluster) afflict(h *host, f fault.Fault) {
+func (c *episode) afflict(h *host, f fault.Fault) {
 	switch f.Kind {
 	case fault.Flap:
 		c.repeat(f.Period, func() {
 			c.cutAll(h, true, true, true)
-			c.world.After(f.Down, func() { c.cutAll(h, true, true, false) })
+			c.after(f.Down, func() { c.cutAll(h, true, true, false) })
 		})
 	case fault.SlowCPU:
-		c.repeat(f.Period, func() { c.pauseFor(h, f.Down) })
+		c.repeat(f.Period, func() {
+			if h.up() {
+				h.proc.stand()
+				c.after(f.Down, h.proc.goOn)
+			}
+		})
+	case fault.Pause:
+		h.proc.stand()
 	case fault.HungDisk:
 		h.diskTime = time.Hour
 	case fault.Clone:

@@ -18,7 +18,7 @@ type Plan struct {
 	// Seed decides what chance decides during the run: delays and losses of single frames, what clients do.
 	Seed  uint64
 	Nodes int
-	// Lasting replaces all other fields by the scenario of lasting faults that Seed draws.
+	// Lasting replaces all other fields by the scenario of lasting or passing faults that Seed draws.
 	Lasting bool
 	// Transport is totem.transport, one of transports; udpu if empty.
 	Transport string
@@ -84,6 +84,9 @@ type Plan struct {
 	StoredSeq                  uint64
 	WaitForAll, AutoTieBreaker bool
 	TwoNode                    bool
+	// Votes has the votes of each node, if they differ. DeviceVotes are those of a qdevice.
+	Votes       []int
+	DeviceVotes int
 	// LastManStandingMs is the window of last_man_standing. Expected is expected_votes, with allow_downscale.
 	LastManStandingMs, Expected int
 	CancelHold                  bool
@@ -356,6 +359,9 @@ func (p *Plan) conf(id totem.NodeID) string {
 			continue
 		}
 		fmt.Fprintf(&b, "  node {\n    name: node%d\n    nodeid: %d\n", i+1, i+1)
+		if i < len(p.Votes) {
+			fmt.Fprintf(&b, "    quorum_votes: %d\n", p.Votes[i])
+		}
 		for link := p.Gone; link < max(p.Links, 1); link++ {
 			fmt.Fprintf(&b, "    ring%d_addr: %v\n", link, addrOf(totem.NodeID(i+1), link))
 		}

@@ -17,6 +17,8 @@ type watcher struct {
 	last ipcmsg.QuorumV1QuorumEvent
 	seen bool
 	at   clock.Instant
+	// notify, if set, receives each quorum event.
+	notify func(ipcmsg.QuorumV1QuorumEvent)
 }
 
 func (p *proc) watchQuorum() {
@@ -47,6 +49,9 @@ func (w *watcher) event(msg []byte) {
 			slices.Sort(e.View)
 			w.last, w.seen, w.at = e, true, w.p.c.world.Now()
 			w.p.c.log(w.p.h, "quorum", "%v %d.%x %v", e.Quorate, e.RingID.NodeID, e.RingID.Seq, e.View)
+			if w.notify != nil {
+				w.notify(e)
+			}
 			noToken := w.p.node.Driver().Stats().SRP.TimeSinceTokenLastReceived
 			w.record(history.Step{Kind: history.LifeQuorum, Ring: ringOf(e.RingID), Nodes: e.View, Quorate: e.Quorate, NoToken: noToken})
 		}

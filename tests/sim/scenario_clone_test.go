@@ -102,7 +102,7 @@ func TestCloneTakesOverOneLink(t *testing.T) {
 			for _, peer := range c.hosts {
 				twin.card.Attract(peer.card, 0)
 			}
-			c.removeAtHeal(twin, c.hosts[1])
+			(&episode{Cluster: c}).removeAtEnd(twin, c.hosts[1])
 		})
 	})
 }

@@ -482,7 +482,7 @@ func TestPlans(t *testing.T) {
 // fiveMinutes is a cluster with the default timeouts.
 func fiveMinutes(seed uint64, nodes, size int, f fault.Fault) faults.Scenario {
 	return faults.Scenario{
-		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: availabilityPeriod,
+		Seed: seed, Nodes: nodes, Transport: "knet", Token: 3 * time.Second, Duration: 5 * time.Minute,
 		Traffic: faults.Steady(size), Faults: []fault.Fault{f},
 	}
 }
@@ -490,7 +490,7 @@ func fiveMinutes(seed uint64, nodes, size int, f fault.Fault) faults.Scenario {
 func available(t *testing.T, s faults.Scenario) (*Result, availability) {
 	t.Helper()
 	r, a := runScenario(s, Options{LogLevel: -1})
-	t.Logf("%v: %v, %d configurations", s, a.Gaps, r.Rings)
+	t.Logf("%v: %v, %d configurations", s, a.score, r.Rings)
 	for _, v := range r.Violations {
 		t.Error(v)
 	}

@@ -87,11 +87,11 @@ func (s *services) arbitrate(members []uint32) (vote, decided bool) {
 // would take a million events for each simulated second.
 type pacedTurns struct {
 	clock.Turns
-	node *serviceNode
+	waitsAlone func() bool
 }
 
 func (t pacedTurns) Next(fn func()) {
-	if n := t.node; len(n.ringNodes) == 1 && n.daemon == n.proc && n.proc.node.Router().Syncing() {
+	if t.waitsAlone() {
 		t.After(2*time.Millisecond, fn)
 	} else {
 		t.Turns.Next(fn)

@@ -1,0 +1,62 @@
+package contract
+
+import (
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// hold is how long before a fault the timers may have started: they count from the last visit of the token.
+func hold(s faults.Scenario) time.Duration { return s.TokenTimeout() / 5 }
+
+// roundTrip is the delay that the faults add to a rotation. Queues prolong a fault by as much.
+func roundTrip(s faults.Scenario) (d time.Duration) {
+	for _, f := range s.Faults {
+		d += 2 * f.Delay
+	}
+	return d
+}
+
+// linkRecovery is how long a path must work before a C node is sure to use it again. Faults that are closer count as one.
+func linkRecovery(s faults.Scenario) time.Duration {
+	if len(s.CNodes) == 0 {
+		return 0
+	}
+	return s.TokenTimeout()
+}
+
+// slowChange is what a distant node, which stays a member, adds to a membership change.
+func slowChange(s faults.Scenario) time.Duration {
+	const rotations = 30
+	s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Fault) bool { return f.Kind == fault.Narrow })
+	return rotations * roundTrip(s)
+}
+
+// LongestStall limits one stall of a healthy majority. Faulty nodes may be found one after the other. A C node keeps
+// quorum for D after its last token, which may reach it late in a stall. A quorum device waits for a stopped daemon.
+func LongestStall(s faults.Scenario) time.Duration {
+	limit := time.Duration(len(s.Faulty()))*(s.StallLimit()+slowChange(s)) + time.Duration(len(s.CNodes))*s.FailureTimeout()
+	if s.Device != "" && (s.Has(fault.Pause) || s.Has(fault.HungDisk) && len(s.CNodes) > 0) {
+		limit += faults.DeviceTimeout
+	}
+	return limit
+}
+
+// readmissionTime is a few seconds, after a membership change that the fault has disrupted has timed out.
+func readmissionTime(s faults.Scenario) time.Duration { return s.FailureTimeout() + 5*time.Second }
+
+// impostor reports whether a clone can take over a member's address. It has no trace, and ARP caches outlast it.
+func impostor(s faults.Scenario) bool {
+	return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.SameAddress })
+}
+
+// HealthyMajority reports whether healthy corosync-go nodes have a majority of both nodes and votes, and can probe the
+// others. Without one, only the C daemon is a measure of availability.
+func HealthyMajority(s faults.Scenario) bool {
+	healthy := s.Healthy()
+	return 2*len(healthy) > s.Nodes && s.HaveMostVotes(healthy) &&
+		!slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Node == fault.AllNodes && f.Groups == nil }) &&
+		!slices.ContainsFunc(s.CNodes, func(id int) bool { return s.Transport != "knet" || slices.Contains(healthy, id) })
+}

@@ -1,0 +1,90 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/clients"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// qdevice is corosync-qdevice on one node. Unlike arbiterClient, it waits for the reports of the other nodes.
+type qdevice struct {
+	conn      *conn
+	ring      ipcmsg.RingID
+	members   clients.Set
+	casting   bool
+	due       clock.Instant // of the next poll
+	responded clock.Instant // when the daemon last ran
+}
+
+func (*qdevice) reply([]byte)  {}
+func (*qdevice) closed(string) {}
+
+func (d *qdevice) event(msg []byte) {
+	if must(ipcmsg.ParseResponseHeader(msg)).ID == ipcmsg.VotequorumEventNodeList {
+		e := must(ipcmsg.ParseVotequorumNodeListEvent(msg))
+		d.ring, d.members, d.due = e.RingID, clients.SetOf(e.Members...), 0
+	}
+}
+
+// qnetd is the server of the quorum devices.
+type qnetd struct {
+	c         *Cluster
+	algorithm string
+	devices   []*qdevice
+}
+
+func (c *Cluster) startQnetd(algorithm string) {
+	q := &qnetd{c: c, algorithm: algorithm}
+	for _, h := range c.hosts {
+		h.nextPID++
+		d := &qdevice{}
+		d.conn = h.proc.connect(service.Votequorum, h.nextPID, d)
+		d.conn.send(ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(arbiterName)}.Append(nil))
+		d.conn.send(ipcmsg.VotequorumTrackStartRequest{TrackFlags: ipcmsg.TrackChanges}.Append(nil))
+		q.devices = append(q.devices, d)
+	}
+	q.step()
+}
+
+func (q *qnetd) step() {
+	now := q.c.world.Now()
+	var connected []*qdevice
+	for _, d := range q.devices {
+		d.conn.p.loop.Input(func() { d.responded = q.c.world.Now() })
+		if d.members != 0 && now.Sub(d.responded) < faults.DeviceTimeout {
+			connected = append(connected, d)
+		}
+	}
+	for _, d := range connected {
+		vote, decided := q.decide(d, connected)
+		if !decided {
+			vote = d.casting
+		}
+		// A device repeats its last vote, except in a ring for which it has none yet.
+		if (decided || d.due != 0) && (now >= d.due || vote != d.casting) {
+			d.casting, d.due = vote, now.Add(5*time.Second)
+			d.conn.send(ipcmsg.VotequorumQdevicePollRequest{Name: []byte(arbiterName), CastVote: vote, RingID: d.ring}.Append(nil))
+		}
+	}
+	q.c.world.After(50*time.Millisecond, q.step)
+}
+
+// decide waits until the reported rings are consistent. The best partition gets the vote once the others have given it up.
+func (q *qnetd) decide(d *qdevice, connected []*qdevice) (vote, decided bool) {
+	rival := func(match func(*qdevice) bool) bool {
+		return slices.ContainsFunc(connected, func(o *qdevice) bool { return o.ring != d.ring && match(o) })
+	}
+	switch {
+	case rival(func(o *qdevice) bool { return o.members&d.members != 0 }):
+		return false, false
+	case rival(func(o *qdevice) bool { return o.members.Outranks(d.members) }),
+		q.algorithm == faults.FFSplit && 2*d.members.Len() < len(q.devices):
+		return false, true
+	}
+	return true, !rival(func(o *qdevice) bool { return o.casting })
+}
