@@ -105,13 +105,16 @@ func TestDelayThroughput(t *testing.T) {
 	tab.report(t, s)
 }
 
-func releasedProgram(t testing.TB, pkg string) string { return release.Program(t, release.Latest, pkg) }
+// delayBaseline is the last release without token shortcuts, which must not slow down the loads that they cannot help.
+const delayBaseline = release.Third
 
-// TestDelayLoad measures latency while every node sends, and safe delivery, beside the latest release.
+func baselineProgram(t testing.TB, pkg string) string { return release.Program(t, delayBaseline, pkg) }
+
+// TestDelayLoad measures latency while every node sends, and safe delivery, beside delayBaseline.
 func TestDelayLoad(t *testing.T) {
 	s := delaySettings(t)
-	client, tab := newDelayClient(t, s), table{heads: [2]string{release.Number(release.Latest), "current"}}
-	released := netns.Daemon{Name: "go", Path: releasedProgram(t, daemonPackage)}
+	client, tab := newDelayClient(t, s), table{heads: [2]string{release.Number(delayBaseline), "current"}}
+	released := netns.Daemon{Name: "go", Path: baselineProgram(t, daemonPackage)}
 	pool := func(nodes [][]float64) []float64 { return slices.Concat(nodes...) }
 	slowest := func(nodes [][]float64) float64 { return slices.Max(each(nodes, median)) }
 	allSend := func(lengths float64, rate int) measurement {
@@ -132,18 +135,18 @@ func TestDelayLoad(t *testing.T) {
 	tab.report(t, s)
 }
 
-// TestDelayDurable measures durable checkpoint writes, beside the latest release.
+// TestDelayDurable measures durable checkpoint writes, beside delayBaseline.
 func TestDelayDurable(t *testing.T) {
 	s := delaySettings(t)
 	requireDisk(t)
-	tab := table{heads: [2]string{release.Number(release.Latest), "current"}, peer: diskDescription()}
-	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
+	tab := table{heads: [2]string{release.Number(delayBaseline), "current"}, peer: diskDescription()}
+	oldLoad, newLoad := releasedLoad(t, delayBaseline), netns.BuildGo(t, svcloadPackage)
 	writes := measurement{"durable writes", func(t *testing.T, p pair, name string) {
 		tab.compareRates(t, s, name, 1, onNodes("", p[0].Nodes[2:], oldLoad, "ckpt"), onNodes("", p[1].Nodes[2:], newLoad, "ckpt"), sameMedian)
 	}}
 	for _, top := range []topology{threeNodes, eightNodes, twoSites} {
 		tab.on(t, s, top, func(t *testing.T) (p pair) {
-			for i, build := range []func(testing.TB, string) string{releasedProgram, netns.BuildGo} {
+			for i, build := range []func(testing.TB, string) string{baselineProgram, netns.BuildGo} {
 				p[i] = top.start(t, withServices(t, top.options(s, netns.Daemon{}), build, true, checkpointService))
 				awaitService(p[i], checkpointService, true, p[i].Nodes)
 			}

@@ -139,7 +139,7 @@ func (tab *table) report(t *testing.T, s settings) {
 // TestReleasedServices compares in-memory checkpoints and locks with the latest release: its daemon, services and client library.
 func TestReleasedServices(t *testing.T) {
 	s := readSettings(t)
-	oldLoad, newLoad := releasedLoad(t), netns.BuildGo(t, svcloadPackage)
+	oldLoad, newLoad := releasedLoad(t, release.Latest), netns.BuildGo(t, svcloadPackage)
 	before := startServiceCluster(t, releasedProgram, false, checkpointService, "openais_lck")
 	after := startServiceCluster(t, netns.BuildGo, false, checkpointService, "openais_lck")
 	tab := table{heads: [2]string{release.Number(release.Latest), "current"}}
@@ -153,8 +153,10 @@ func TestReleasedServices(t *testing.T) {
 	tab.report(t, s)
 }
 
+func releasedProgram(t testing.TB, pkg string) string { return release.Program(t, release.Latest, pkg) }
+
 // releasedLoad builds this tree's svcload in the module of the release.
-func releasedLoad(t *testing.T) string {
+func releasedLoad(t *testing.T, commit string) string {
 	dir, err := filepath.Abs("internal/svcload")
 	if err != nil {
 		t.Fatal(err)
@@ -163,7 +165,7 @@ func releasedLoad(t *testing.T) string {
 	files = slices.DeleteFunc(files, func(f string) bool { return filepath.Base(f) == "store.go" })
 	program := filepath.Join(t.TempDir(), "svcload")
 	cmd := exec.Command("go", append([]string{"build", "-trimpath", "-buildvcs=false", "-o", program}, files...)...)
-	cmd.Dir = release.Source(t, release.Latest)
+	cmd.Dir = release.Source(t, commit)
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, out)

@@ -82,7 +82,7 @@ func TestReadOnlyMonitoring(t *testing.T) {
 	}
 }
 
-// Earlier daemons accept the files, and give the user no access at all.
+// Daemons before 0.4.0 accept the files, and give the user no access at all.
 func TestReadOnlyRollback(t *testing.T) {
 	t.Parallel()
 	harness.Require(t, harness.Root)
@@ -91,7 +91,7 @@ func TestReadOnlyRollback(t *testing.T) {
 	o.n.Exec("sh", "-c", admitReadOnly)
 	o.UpAndFormed(patience)
 	cmapctl := publish(o.n, "cmd/corosync-cmapctl")
-	for _, commit := range release.LiveUpgradable() {
+	for _, commit := range []string{release.Second, release.Third} {
 		tracker := o.n.Spawn(commit, asNobody("sh", "-c", "exec 0<>/dev/ptmx; exec "+cmapctl+" -t totem.")...)
 		o.Eventually(patience, await.True("the user is connected", func() bool {
 			return strings.Contains(o.n.Exec(cmapctl, "-m", "stats", "-g", "stats.ipcs.global.active"), "= 2")
@@ -107,7 +107,7 @@ func TestReadOnlyRollback(t *testing.T) {
 	}
 	o.edit("transport: knet", "transport: udpu") // the first release has no knet
 	daemons := []string{CDaemon().Path}
-	for _, commit := range release.All() {
+	for _, commit := range []string{release.First, release.Second, release.Third} {
 		daemons = append(daemons, release.Program(t, commit, "daemon/cmd/corosync"))
 	}
 	for _, path := range daemons {

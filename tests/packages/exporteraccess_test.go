@@ -14,17 +14,17 @@ import (
 func TestExporterAccessAcrossReleases(t *testing.T) {
 	t.Parallel()
 	harness.Require(t, harness.Long)
-	version := packageVersions[release.Latest]
+	version := packageVersions[release.Third]
 	t.Run("apt", func(t *testing.T) {
 		s := start(t, "bookworm", "n1", nil)
 		offer(s)
-		offerRelease(s, release.Latest)
+		offerRelease(s, release.Third)
 		cluster(s, configuration(0))
 		exporterRoundTrip(s, "apt-get install -y --allow-downgrades ", "apt-get install -y ", "'=*"+version+"'")
 	})
 	t.Run("dnf", func(t *testing.T) {
 		s := rpmSystem(t)
-		s.put("/srv/earlier", releasePackages(t, release.Latest)+"/dnf")
+		s.put("/srv/earlier", releasePackages(t, release.Third)+"/dnf")
 		s.run(dnfRepository("ours", "dnf/main") + dnfRepository("earlier", "earlier/dnf/main"))
 		exporterRoundTrip(s, "dnf install -y ", "dnf upgrade -y ", "-"+version)
 	})

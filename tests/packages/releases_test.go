@@ -11,7 +11,9 @@ import (
 )
 
 // packageVersions are those of the releases that support live upgrades.
-var packageVersions = map[string]string{release.Second: "3.2.0+go20261224.083958", release.Latest: "3.2.0+go20261228.085040"}
+var packageVersions = map[string]string{
+	release.Second: "3.2.0+go20261224.083958", release.Third: "3.2.0+go20261228.085040", release.Fourth: "3.2.0+gov0.4.0+1438",
+}
 
 // releasePackages returns the dist directory of `make package` for a released commit. It is cached beside the base systems.
 func releasePackages(t *testing.T, commit string) string {

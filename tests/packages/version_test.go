@@ -22,8 +22,9 @@ for number in 9.9.0 9.10.0; do echo $number >libcorosync-go/version/VERSION; com
 
 func TestEachCommitRanksHigher(t *testing.T) {
 	harness.Require(t, "git", "dpkg")
-	versions := append([]string{packageVersions[release.Latest]}, strings.Fields(harness.Run(t, "bash", "-ec", commitVersions, t.TempDir()))...)
-	if len(versions) != 24 || versions[1] != version.Upstream()+"+gov"+version.Number()+"+1" {
+	versions := append([]string{packageVersions[release.Third], packageVersions[release.Latest]},
+		strings.Fields(harness.Run(t, "bash", "-ec", commitVersions, t.TempDir()))...)
+	if len(versions) != 25 || versions[2] != version.Upstream()+"+gov"+version.Number()+"+1" {
 		t.Fatal(versions)
 	}
 	_, noRPM := exec.LookPath("rpm")

@@ -18,16 +18,17 @@ const (
 	First  = "5f50e60"
 	Second = "06049e7"
 	Third  = "1bd4f04"
-	Latest = Third
+	Fourth = "445cb52"
+	Latest = Fourth
 )
 
 // Number returns the version number of a released commit.
 func Number(commit string) string {
-	return map[string]string{First: "0.1.0", Second: "0.2.0", Third: "0.3.0"}[commit]
+	return map[string]string{First: "0.1.0", Second: "0.2.0", Third: "0.3.0", Fourth: "0.4.0"}[commit]
 }
 
 // All returns the releases, oldest first.
-func All() []string { return []string{First, Second, Third} }
+func All() []string { return []string{First, Second, Third, Fourth} }
 
 // LiveUpgradable returns the releases that support live upgrades and replicated services, oldest first.
 func LiveUpgradable() []string { return All()[1:] }

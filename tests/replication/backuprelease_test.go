@@ -9,10 +9,10 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-// A member of an earlier release prevents a restore, and reads the files that one has left.
+// A member of a release before 0.4.0 prevents a restore, and reads the files that one has left.
 func TestRestoreWithRelease(t *testing.T) {
 	t.Parallel()
-	for _, commit := range release.LiveUpgradable() {
+	for _, commit := range []string{release.Second, release.Third} {
 		t.Run(commit, func(t *testing.T) {
 			d, file, released := startDurableCluster(t, 3), t.TempDir()+"/backup", release.Program(t, commit, kvPackage)
 			d.Node(3).Exec(d.cfgtool, "--replace", "kv", released)

@@ -13,13 +13,20 @@ import (
 	"github.com/corosync-go/corosync/tests/release"
 )
 
-// TestStoredDataOfRelease starts this tree on the voting records, durable state, incidents and mutes that the latest
+// TestStoredDataOfRelease starts this tree on the voting records, durable state, incidents and mutes that a
 // release wrote, and then the release on those of this tree. All nodes stop in between, so only files carry the data.
 func TestStoredDataOfRelease(t *testing.T) {
 	t.Parallel()
+	for _, commit := range release.All()[2:] { // the first two store none of these
+		t.Run(commit, func(t *testing.T) { exchangeStoredData(t, commit) })
+	}
+}
+
+func exchangeStoredData(t *testing.T, commit string) {
+	t.Parallel()
 	var released, current []string
 	for _, pkg := range []string{daemonPackage, cfgtoolPackage, kvPackage, "libcorosync-go/cmd/corosync-status"} {
-		released, current = append(released, release.Program(t, release.Latest, pkg)), append(current, netns.BuildGo(t, pkg))
+		released, current = append(released, release.Program(t, commit, pkg)), append(current, netns.BuildGo(t, pkg))
 	}
 	cmapctl, client := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cmapctl"), netns.BuildGo(t, clientPackage)
 	dir := t.TempDir()

@@ -3,6 +3,7 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -56,10 +57,7 @@ func rollingUpgrades(t *testing.T, commit string) {
 }
 
 func rollingUpgrade(t *testing.T, commit string, durable bool, activate func(*netns.Cluster, *netns.Node)) {
-	mixedProtocol := "protocol 2"
-	if commit == release.Second {
-		mixedProtocol = "protocol 1"
-	}
+	mixedProtocol := cmp.Or(map[string]string{release.Second: "protocol 1", release.Third: "protocol 2"}[commit], "protocol 3")
 	var released, current []string
 	for _, pkg := range []string{daemonPackage, pluginPackage, cfgtoolPackage, kvPackage} {
 		released, current = append(released, release.Program(t, commit, pkg)), append(current, netns.BuildGo(t, pkg))
