@@ -71,4 +71,6 @@ type Configuration struct {
 	Members []NodeID
 	Joined  []NodeID
 	Left    []NodeID
+	// Absence is set in a transitional configuration.
+	Absence Absence
 }

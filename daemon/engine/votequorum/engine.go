@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -138,6 +139,8 @@ type Engine struct {
 	syncing      bool `handover:"syncing"`
 	nodeInfoSent bool `handover:"nodeInfoSent"`
 	waitForPoll  bool `handover:"waitForPoll"`
+
+	regainAt clock.Instant `handover:"-"` // see leftoverTime
 
 	extra extraInfo `handover:"extra"` // see extra.go
 	// KnowsExtraInfo, optional, tells whether the library of a client process knows events of extra information: later, and

@@ -50,10 +50,12 @@ func (e *Engine) agreementExpired() {
 }
 
 // enough reports whether the nodes around can be quorate, with or without newcomers, which need not have told their votes.
-func (e *Engine) enough(newcomers bool) bool {
+func (e *Engine) enough(newcomers bool) bool { return e.enoughAmong(e.around, newcomers) }
+
+func (e *Engine) enoughAmong(nodes []totem.NodeID, newcomers bool) bool {
 	var total, count uint32
-	counts := func(id totem.NodeID) bool { return slices.Contains(e.around, id) && (newcomers || e.memberWith(id)) }
-	for _, id := range e.around {
+	counts := func(id totem.NodeID) bool { return slices.Contains(nodes, id) && (newcomers || e.memberWith(id)) }
+	for _, id := range nodes {
 		if !counts(id) {
 			continue
 		}
@@ -101,6 +103,7 @@ func (e *Engine) noticeExpired() {
 func (e *Engine) Confchg(c *totem.Configuration) {
 	if c.Type == totem.TransitionalConfiguration {
 		e.tellDue()
+		e.reportEviction(&c.Absence)
 	}
 }
 

@@ -21,7 +21,8 @@ func (m *Machine) enterOperational() {
 	joined.setMinus(m.members.newMemb, m.recovery.trans)
 
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
-		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})
+		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,
+		Absence: m.absence()}})
 	m.deliverTo(m.recovery.oldHigh, m.recovery.oldHigh)
 	// From here on new messages go to the other queue, so that those of the synchronisation come first. What is delivered
 	// still belongs to the old ring, and to the assembly set that was in use there.

@@ -43,6 +43,11 @@ type forecast struct {
 	// remaining are the nodes that the next ring may have, as reported last.
 	remaining nodeSet `handover:"remaining"`
 	scratch   nodeSet `handover:"-"`
+
+	// See absence.go.
+	lastInput clock.Instant                 `handover:"-"`
+	paused    bool                          `handover:"-"`
+	origins   map[totem.NodeID]totem.RingID `handover:"-"`
 }
 
 // maxTried is how many rings that failed to form are kept in mind.
@@ -68,6 +73,7 @@ func (f *forecast) committed(ring totem.RingID) {
 func (f *forecast) installed(members nodeSet) {
 	f.elsewhere, f.without, f.strayed, f.tried, f.company = f.elsewhere[:0], f.without[:0], f.strayed[:0], f.tried[:0], false
 	f.remaining = append(f.remaining[:0], members...)
+	f.paused, f.origins = false, nil
 }
 
 // heardOn takes a member that sends on a ring which this node has missed. It may come to the next one, but as a newcomer.
@@ -119,6 +125,9 @@ func (f *forecast) missed(ring, last totem.RingID) bool {
 // most likely just been started.
 func (f *forecast) heardCommit(c wire.CommitToken, s *membership, self totem.NodeID, last totem.RingID) {
 	filled := c.Members[:c.MembIndex]
+	if len(filled) == len(c.Addrs) {
+		f.noteOrigins(c, last)
+	}
 	for i, e := range filled {
 		id := c.Addrs[i]
 		same := func(o wire.CommitMember) bool { return o.Ring == e.Ring }
@@ -147,13 +156,17 @@ func (f *forecast) revise(c *Config, now clock.Instant, s *membership, lost node
 // heardOn takes a frame that only members of an installed ring send.
 func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
 	if m.members.isFellow(m.id, from) && m.forecast.missed(ring, m.recovery.oldRing) {
-		m.forecast.heardOn(ring, from)
+		// A restarted daemon brings its votes to the next ring.
+		if !restarted(from, ring, m.recovery.oldRing) || m.forecast.without.has(from) {
+			m.forecast.heardOn(ring, from)
+		}
 		m.withdrawn(from)
 	}
 }
 
 // tellRemaining hands up who may be in the next ring, if somebody is not any more whom the last word counted.
 func (m *Machine) tellRemaining() {
+	m.forecast.running(&m.cfg, m.now)
 	if m.members.state == Operational || len(m.members.memb) == 0 || !m.cfg.uses(ruleForecast) {
 		return
 	}

@@ -1,0 +1,73 @@
+package srp
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// An evicted node can go straight from its old ring into the merged one, and then never has a ring without quorum. This file
+// collects the evidence from which the quorum service concludes that it had lost quorum nevertheless.
+
+// restarted reports whether a ring looks like the first one of a node's new daemon. Ring numbers advance in steps of four,
+// a start adds one, and a crash of this implementation skips a reservation.
+func restarted(id totem.NodeID, ring, last totem.RingID) bool {
+	const reservation = 1 << 10 // see driver.ReservingStore
+	step := ring.Seq - last.Seq
+	return ring.Rep == id && (step%4 != 0 || step > reservation)
+}
+
+// running takes the time of an input. The pause timer causes several per token timeout.
+func (f *forecast) running(c *Config, now clock.Instant) {
+	f.paused = f.paused || f.lastInput != 0 && now.Sub(f.lastInput) >= max(c.Consensus, c.Token)
+	f.lastInput = now
+}
+
+// noteOrigins takes the last rings of the members from a complete commit token. They are kept until a ring is installed,
+// because after a failed recovery the next token may name only the ring that was attempted.
+func (f *forecast) noteOrigins(c wire.CommitToken, last totem.RingID) {
+	for i, e := range c.Members {
+		if e.Ring == last || later(last.Seq, e.Ring.Seq) || slices.Contains(f.tried, e.Ring) {
+			continue
+		}
+		if f.origins == nil {
+			f.origins = map[totem.NodeID]totem.RingID{}
+		}
+		if len(f.origins) < totem.MaxNodes {
+			f.origins[c.Addrs[i]] = e.Ring
+		}
+	}
+}
+
+// absence sums up the evidence as the new ring is installed. A later ring of an outsider or of a restarted daemon is no sign of
+// an eviction, unless this node was paused and so could miss any number of rings.
+func (f *forecast) absence(s *membership, last totem.RingID, leftovers bool) totem.Absence {
+	a := totem.Absence{Paused: f.paused, Leftovers: leftovers, Evicted: f.company || f.paused && len(f.elsewhere)+len(f.without) > 0}
+	var rings []totem.RingID
+	for _, id := range s.newMemb {
+		ring, moved := f.origins[id]
+		if moved {
+			i := slices.Index(rings, ring)
+			if i < 0 {
+				i, rings, a.Rings = len(rings), append(rings, ring), append(a.Rings, nil)
+			}
+			a.Rings[i] = append(a.Rings[i], id)
+		}
+		continued := (s.memb.has(id) || s.memb.has(ring.Rep)) && !restarted(ring.Rep, ring, last)
+		if moved && later(ring.Seq, last.Seq) && (continued || f.paused) {
+			a.Evicted = true
+		} else {
+			a.Stayed = append(a.Stayed, id)
+		}
+	}
+	return a
+}
+
+func (m *Machine) absence() totem.Absence {
+	if !m.cfg.uses(ruleForecast) {
+		return totem.Absence{}
+	}
+	return m.forecast.absence(&m.members, m.recovery.oldRing, m.order.delivered.LT(m.recovery.oldHigh))
+}
