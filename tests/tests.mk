@@ -80,7 +80,7 @@ fuzz: ## each fuzz target for FUZZTIME: one number and unit, as in 10s (the defa
 	  done; done; if [ -n "$$failed" ]; then echo "fuzz: failed:$$failed"; exit 1; fi
 
 sim: SEEDS := $(or $(SEEDS),2000)
-sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: availability under lasting faults; SERVICES=1: replicated services, disks, leases and fencing; KV=1: linearizability of the key-value service; RACES=1: fence races of two nodes; SITES=1: distant sites and token shortcuts)
+sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: evictions and commits under lasting and passing faults; SERVICES=1: replicated services, disks, leases and fencing; KV=1: linearizability of the key-value service; RACES=1: fence races of two nodes; SITES=1: distant sites and token shortcuts)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -tags system -v -run 'TestSim$$' ./tests/sim
 
 sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
@@ -96,7 +96,7 @@ soak: ## replicated services under overlapping faults, checked for linearizabili
 	DURATION=$(or $(DURATION),10m) $(GO) test -tags cluster,long -count=1 -timeout 0 -parallel 5 -v -run 'TestLinearizable$$' ./tests/replication
 
 # Without a package argument, go test prints each result as it arrives.
-compare: ## lasting faults on real clusters; lists where corosync-go is worse than the C daemon: SEEDS=n scenarios from seed FIRST, or SEED=x,y (JOBS=n at once; ROUNDS=n repeats; PUBLISH=1: write docs/comparison.md)
+compare: ## lasting and passing faults on real clusters; lists where corosync-go is worse than the C daemon: SEEDS=n scenarios from seed FIRST, or SEED=x,y (JOBS=n at once; ROUNDS=n repeats; PUBLISH=1: write docs/comparison.md)
 	COROSYNC_TEST_ARTIFACTS='$(abspath $(or $(COROSYNC_TEST_ARTIFACTS),$(BUILDDIR)/compare))' \
 	  $(GO) test -C tests/compare -tags system -count=1 -timeout 0 $(if $(V),-v) -run '^TestCompare$$' -seeds $(or $(SEEDS),100) -first $(or $(FIRST),1) -seed '$(SEED)' \
 	  $(if $(JOBS),-jobs $(JOBS)) $(if $(ROUNDS),-rounds $(ROUNDS)) $(if $(PUBLISH),-page '$(abspath docs/comparison.md)')

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/internal/clients"
+	"github.com/corosync-go/corosync/tests/internal/contract"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -27,6 +29,7 @@ type round struct{ c, ours outcome }
 // comparison is the rounds of one scenario.
 type comparison struct {
 	scenario   faults.Scenario
+	accepted   acceptance
 	rounds     []round
 	overloaded []load // of the discarded rounds
 	complete   bool   // the rounds suffice for a verdict
@@ -34,16 +37,33 @@ type comparison struct {
 }
 
 // worse names the criteria by which corosync-go was worse in every round.
-func (c comparison) worse() []string {
-	var reasons []string
+func (c comparison) worse() []clients.Criterion {
+	var reasons []clients.Criterion
 	for i, r := range c.rounds {
 		now := r.ours.worseThan(r.c)
 		if i > 0 {
-			now = slices.DeleteFunc(now, func(reason string) bool { return !slices.Contains(reasons, reason) })
+			now = slices.DeleteFunc(now, func(reason clients.Criterion) bool { return !slices.Contains(reasons, reason) })
 		}
 		reasons = now
 	}
 	return reasons
+}
+
+// unaccepted is worse without the accepted differences.
+func (c comparison) unaccepted() []clients.Criterion {
+	return slices.DeleteFunc(c.worse(), func(reason clients.Criterion) bool { return c.accepted[reason] != "" })
+}
+
+// evictsToEndStalls reports whether more hosts are reset only because corosync-go evicts faulty nodes, which the
+// scenario justifies, while the C daemon keeps them and stalls.
+func (c comparison) evictsToEndStalls() bool {
+	if worse := c.worse(); len(worse) == 0 || worse[0] != clients.HostsReset || contract.EarliestEviction(c.scenario) == contract.Never {
+		return false
+	}
+	return !slices.ContainsFunc(c.rounds, func(r round) bool {
+		kept := r.ours.Resets.Pacemaker &^ r.c.Resets.Pacemaker
+		return kept == 0 || r.c.Stalled == 0 || r.ours.Resets.Hosts()&clients.SetOf(c.scenario.Healthy()...) != 0
+	})
 }
 
 func (c comparison) String() string {
@@ -58,10 +78,10 @@ func (c comparison) String() string {
 	return b.String()
 }
 
-// compare repeats a scenario while corosync-go is worse, up to the given number of rounds.
-func compare(t *testing.T, s faults.Scenario, rounds int, logs string) comparison {
-	c := comparison{scenario: s, logs: logs}
-	for len(c.rounds) == 0 || len(c.rounds) < rounds && len(c.worse()) > 0 {
+// compare repeats a scenario while corosync-go is worse in a way that is not accepted, up to the given number of rounds.
+func compare(t *testing.T, s faults.Scenario, accepted acceptance, rounds int, logs string) comparison {
+	c := comparison{scenario: s, accepted: accepted, logs: logs}
+	for len(c.rounds) == 0 || len(c.rounds) < rounds && len(c.unaccepted()) > 0 {
 		r, ok := playRound(t, s, len(c.rounds)+len(c.overloaded)+1, logs)
 		if !ok {
 			return c
@@ -103,10 +123,10 @@ func playRound(t *testing.T, s faults.Scenario, number int, logs string) (round,
 }
 
 func TestOnlyRepeatedDifferencesCount(t *testing.T) {
-	quorum, member := round{ours: outcome{lostQuorum: true}}, round{ours: outcome{lostMember: true}}
-	both := round{ours: outcome{lostQuorum: true, lostMember: true}}
-	for want, rounds := range map[string][]round{"quorum lost": {both, quorum, both}, "": {quorum, member, both}} {
-		if got := strings.Join(comparison{rounds: rounds}.worse(), ", "); got != want {
+	lost, failed := round{ours: outcome{Score: clients.Score{Lost: 1}}}, round{ours: outcome{failed: true}}
+	both := round{ours: outcome{Score: lost.ours.Score, failed: true}}
+	for want, rounds := range map[string][]round{"[lost commits]": {both, lost, both}, "[]": {lost, failed, both}} {
+		if got := fmt.Sprint(comparison{rounds: rounds}.worse()); got != want {
 			t.Errorf("%v: got %q, want %q", rounds, got, want)
 		}
 	}

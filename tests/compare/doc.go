@@ -1,5 +1,5 @@
-// Package compare runs lasting faults on real clusters, and measures what clients on the healthy nodes experience.
+// Package compare runs lasting and passing faults on real clusters, and scores them with the models of package clients.
 //
 // TestCompare (make compare) searches seeded scenarios for those in which corosync-go is worse than the C daemon. The
-// TestLasting tests hold fixed scenarios to absolute limits. See docs/comparison.md.
+// TestLasting tests hold fixed scenarios to the rules of package contract. See docs/comparison.md.
 package compare

@@ -17,6 +17,7 @@ func TestFaultsTakeEffect(t *testing.T) {
 	t.Parallel()
 	for _, f := range []fault.Fault{
 		loss(2, 100, fault.Inbound),
+		{Kind: fault.Partition, Groups: [][]int{{1}, {2}}},
 		flap(2, time.Hour, time.Hour),
 		{Kind: fault.Delay, Node: 2, Delay: time.Hour},
 		{Kind: fault.SlowCPU, Node: 2, Down: time.Hour, Period: time.Hour},
@@ -26,7 +27,7 @@ func TestFaultsTakeEffect(t *testing.T) {
 			r := start(t, quickPair(f), netns.CDaemon())
 			stop := r.StartFaults()
 			r.Eventually(formTimeout, func() error {
-				if last := r.latest(1); last["quorate"].value != 0 || last["members"].value != 1<<1 {
+				if last := r.latest(1); last["quorate"].value != 0 || last["quorate"].second != 1<<1 {
 					return fmt.Errorf("node 1 is not alone: %v", last)
 				}
 				return nil

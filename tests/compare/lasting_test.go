@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/contract"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -32,20 +33,21 @@ func flap(node int, down, period time.Duration) fault.Fault {
 	return fault.Fault{Kind: fault.Flap, Node: node, Down: down, Period: period}
 }
 
-// checkAvailable demands that the healthy nodes stay together and keep delivering, and that the faulty node returns
-// afterwards. The time stalled is limited to a tenth of five minutes in shorter runs too, because most of it is spent
-// before the first quarantine.
+// checkAvailable demands that the rules of package contract hold, and that the faulty node returns afterwards.
 func checkAvailable(t *testing.T, s faults.Scenario) {
-	const stalledLimit = 30 * time.Second
 	r := start(t, s, netns.GoDaemon(t))
 	o := r.measure()
 	t.Logf("%v: %v (%v)", s, o, o.load)
-	if len(o.losses()) > 0 || o.Longest > s.StallLimit() || o.Stalled >= stalledLimit {
-		t.Fatalf("want no loss of quorum or healthy members, no gap above %v, and less than %v stalled", s.StallLimit(), stalledLimit)
+	if o.failed {
+		t.Fatal(crashed)
 	}
 	ended := time.Now()
 	r.waitComplete(readmitTimeout)
 	t.Logf("the ring is complete %.0f s after the fault", time.Since(ended).Seconds())
+	_, violations := contract.Check(s, r.traces())
+	for _, v := range violations {
+		t.Errorf("%s: %s", v.Rule, v.Text)
+	}
 }
 
 func TestLastingLoss(t *testing.T) {
@@ -141,7 +143,7 @@ func TestLastingWithoutHealthyMajority(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := compare(t, s, defaultRounds, harness.LogDir(t))
+			c := compare(t, s, nil, defaultRounds, harness.LogDir(t))
 			t.Log(c)
 			if c.verdict() == worse {
 				t.Fatalf("worse than the C daemon: %q; logs are in %s", c.worse(), c.logs)

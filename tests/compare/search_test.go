@@ -61,6 +61,8 @@ func TestCompare(t *testing.T) {
 		t.Fatal(why)
 	}
 	netns.Need(t, netns.CDaemon().Path, netns.GoDaemon(t).Path)
+	differences, err := parseAccepted(acceptedText)
+	harness.Must(t, err)
 	harness.Admit(t) // -jobs limits the load instead
 	buildClient(t)
 	logs := harness.LogDir(t)
@@ -74,7 +76,7 @@ func TestCompare(t *testing.T) {
 		all.Go(func() {
 			defer func() { <-slots }()
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				results[i] = compare(t, faults.Draw(seed), *maxRounds, filepath.Join(logs, fmt.Sprint(seed)))
+				results[i] = compare(t, faults.DrawAny(seed), differences[seed], *maxRounds, filepath.Join(logs, fmt.Sprint(seed)))
 				fmt.Printf("seed %d, %s: %v\n", seed, results[i].verdict(), results[i])
 			})
 		})
@@ -87,7 +89,7 @@ func TestCompare(t *testing.T) {
 	for _, c := range results {
 		switch c.verdict() {
 		case worse:
-			t.Errorf("worse (%s): %v\nrepeat: make compare SEED=%d\nlogs: %s", strings.Join(c.worse(), ", "), c, c.scenario.Seed, c.logs)
+			t.Errorf("worse by %q: %v\nrepeat: make compare SEED=%d\nlogs: %s", c.unaccepted(), c, c.scenario.Seed, c.logs)
 		case notMeasured:
 			t.Errorf("not measured: %v\nfor the reason: make compare SEED=%d V=1", c, c.scenario.Seed)
 		}

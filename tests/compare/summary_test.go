@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/clients"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/report"
 	"github.com/corosync-go/corosync/tests/netns"
@@ -23,6 +24,7 @@ const (
 	better      = "better"
 	alike       = "alike"
 	varies      = "varies"
+	accepted    = "accepted"
 	worse       = "worse"
 	notMeasured = "not measured"
 )
@@ -31,8 +33,10 @@ func (c comparison) verdict() string {
 	switch {
 	case !c.complete:
 		return notMeasured
-	case len(c.worse()) > 0:
+	case len(c.unaccepted()) > 0:
 		return worse
+	case len(c.worse()) > 0:
+		return accepted
 	case len(c.rounds) > 1:
 		return varies
 	case len(c.rounds[0].c.worseThan(c.rounds[0].ours)) > 0:
@@ -41,7 +45,7 @@ func (c comparison) verdict() string {
 	return alike
 }
 
-// summary is a Markdown table by class of fault, and a list of the scenarios that are worse or were not measured.
+// summary is a Markdown table by class of fault, and lists of the scenarios that are worse, accepted or were not measured.
 func summary(results []comparison) string {
 	var rows [][]string
 	addRow := func(name string, match func(faults.Scenario) bool) {
@@ -50,46 +54,67 @@ func summary(results []comparison) string {
 			rows = append(rows, summaryRow(name, group))
 		}
 	}
-	for _, kind := range faults.Kinds() {
-		addRow(string(kind), func(s faults.Scenario) bool {
-			return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Kind == kind })
-		})
+	for _, kind := range append(faults.Kinds(), faults.Outages()...) {
+		addRow(string(kind), func(s faults.Scenario) bool { return s.Has(kind) })
 	}
+	addRow("passing faults", faults.Scenario.Passing)
+	addRow("weighted votes", func(s faults.Scenario) bool { return s.Votes != nil })
+	addRow("quorum device", func(s faults.Scenario) bool { return s.Device != "" })
 	addRow("mixed rings", func(s faults.Scenario) bool { return len(s.CNodes) > 0 })
 	addRow("all", func(faults.Scenario) bool { return true })
-	text := report.Table([]string{"", "scenarios", better, alike, varies, worse, "time stalled, C / Go", "quorum or member lost, C / Go"}, rows) + "\n"
+	text := report.Table([]string{"", "scenarios", better, alike, varies, accepted, worse,
+		"lost commits, C / Go", "two owners, C / Go", "hosts reset, C / Go", "time stalled, C / Go"}, rows)
+	var evictions, others string
 	for _, c := range results {
-		switch c.verdict() {
-		case worse:
-			text += fmt.Sprintf("- Seed %d is worse. %v. C: %v. Go: %v.\n", c.scenario.Seed, c.scenario, c.rounds[0].c, c.rounds[0].ours)
-		case notMeasured:
-			text += fmt.Sprintf("- Seed %d was not measured.\n", c.scenario.Seed)
+		switch {
+		case !c.complete:
+			others += fmt.Sprintf("- Seed %d was not measured.\n", c.scenario.Seed)
+		case c.evictsToEndStalls():
+			evictions += c.listItem()
+		case len(c.worse()) > 0:
+			others += c.listItem()
 		}
 	}
+	if evictions != "" {
+		text += "\nThe C daemon keeps a faulty node and stalls the others, while corosync-go evicts it:\n\n" + evictions
+	}
+	if others != "" {
+		text += "\nOther differences:\n\n" + others
+	}
 	return text
+}
+
+func (c comparison) listItem() string {
+	var criteria, reasons []string
+	for _, criterion := range c.worse() {
+		criteria, reasons = append(criteria, string(criterion)), append(reasons, c.accepted[criterion])
+	}
+	return strings.TrimSpace(fmt.Sprintf("- Seed %d is %s (%s). %v. C: %v. Go: %v. %s", c.scenario.Seed, c.verdict(), strings.Join(criteria, ", "),
+		c.scenario, c.rounds[0].c, c.rounds[0].ours, strings.Join(slices.Compact(reasons), " "))) + "\n"
 }
 
 // summaryRow adds up first rounds only, because later rounds are not a random sample.
 func summaryRow(name string, group []comparison) []string {
 	verdicts := map[string]int{}
-	var total float64
+	var lost, owners, reset [2]int
 	var stalled [2]float64
-	var lost [2]int
 	for _, c := range group {
 		verdicts[c.verdict()]++
-		total += c.scenario.Duration.Seconds()
 		for i, o := range []outcome{c.rounds[0].c, c.rounds[0].ours} {
+			lost[i] += o.Lost + o.LastPass
+			owners[i] += o.Owners.Len()
+			reset[i] += o.Resets.Hosts().Len()
 			stalled[i] += o.Stalled.Seconds()
-			if o.lostQuorum || o.lostMember {
-				lost[i]++
-			}
 		}
 	}
 	row := []string{name, fmt.Sprint(len(group))}
-	for _, verdict := range []string{better, alike, varies, worse} {
+	for _, verdict := range []string{better, alike, varies, accepted, worse} {
 		row = append(row, fmt.Sprint(verdicts[verdict]))
 	}
-	return append(row, fmt.Sprintf("%.0f %% / %.0f %%", 100*stalled[0]/total, 100*stalled[1]/total), fmt.Sprintf("%d / %d", lost[0], lost[1]))
+	for _, pair := range [][2]int{lost, owners, reset} {
+		row = append(row, fmt.Sprintf("%d / %d", pair[0], pair[1]))
+	}
+	return append(row, fmt.Sprintf("%.0f s / %.0f s", stalled[0], stalled[1]))
 }
 
 func publish(t *testing.T, path, text, command string) {
@@ -115,8 +140,12 @@ func publish(t *testing.T, path, text, command string) {
 func TestSummaryFitsThePage(t *testing.T) {
 	netns.Need(t, netns.CDaemon().Path)
 	s := faults.Scenario{Seed: 7, Duration: 10 * time.Second, Faults: []fault.Fault{{Kind: fault.Loss}}}
-	bad := outcome{Gaps: faults.Gaps{Stalled: 4 * time.Second}, lostQuorum: true}
-	results := []comparison{{scenario: faults.Scenario{Seed: 8}}}
+	slow := outcome{Score: clients.Score{Gaps: faults.Gaps{Stalled: 4 * time.Second}}}
+	bad := outcome{Score: clients.Score{Resets: clients.Resets{Pacemaker: clients.SetOf(3)}}}
+	results := []comparison{
+		{scenario: faults.Scenario{Seed: 8}},
+		{scenario: s, accepted: acceptance{clients.HostsReset: "Why."}, rounds: []round{{slow, bad}}, complete: true},
+	}
 	for _, rounds := range [][]round{{{}}, {{c: bad}}, {{ours: bad}, {}}, {{ours: bad}, {ours: bad}}} {
 		results = append(results, comparison{scenario: s, rounds: rounds, complete: true})
 	}
@@ -132,7 +161,8 @@ func TestSummaryFitsThePage(t *testing.T) {
 	if text, err = os.ReadFile(path); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"| loss | 4 | 1 | 1 | 1 | 1 | 10 % / 20 % | 1 / 2 |", "Seed 7 is worse", "Seed 8 was not measured"} {
+	for _, want := range []string{"| loss | 5 | 1 | 1 | 1 | 1 | 1 | 0 / 0 | 0 / 0 | 1 / 3 | 4 s / 0 s |",
+		"evicts it:\n\n- Seed 7 is accepted", "Why.", "Seed 7 is worse", "Seed 8 was not measured"} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("no %q in:\n%s", want, text)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/contract"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/internal/inject"
@@ -57,7 +58,7 @@ func pacemakerWithFaultyNode(t *testing.T, s faults.Scenario) {
 
 	stop := cluster.StartFaults()
 	end := time.Now().Add(s.Duration)
-	time.Sleep(2 * s.StallLimit())
+	time.Sleep(max(2*s.StallLimit(), contract.EarliestEviction(s)+s.StallLimit()))
 	for i := 0; time.Now().Before(end); i++ {
 		p.startPinned(fmt.Sprint("new", i), healthy[i%len(healthy)], 3*s.StallLimit())
 		time.Sleep(15 * time.Second)

@@ -50,3 +50,32 @@ func TestMeasureGaps(t *testing.T) {
 		}
 	}
 }
+
+func TestHundredSeedsCoverPassingFaults(t *testing.T) {
+	seen := map[any]int{}
+	for seed := uint64(1); seed <= 100; seed++ {
+		s := DrawAny(seed)
+		t.Log(seed, s)
+		if s.Passing() != (seed%2 == 0) || s.Episodes()[s.Repeats].To > s.Duration {
+			t.Errorf("seed %d: %v", seed, s)
+		}
+		seen[s.Faults[0].Kind]++
+		seen[s.Device]++
+		seen["weighted"] += len(s.Votes)
+		if s.Has(fault.Partition) && len(s.Faulty()) > 1 {
+			seen["minority of several"]++
+		}
+	}
+	for _, want := range []any{fault.Isolate, fault.Pause, fault.Cut, FFSplit, LMS, "weighted", "minority of several"} {
+		if seen[want] == 0 {
+			t.Errorf("%v does not occur", want)
+		}
+	}
+}
+
+func TestOverlappingDisturbancesMerge(t *testing.T) {
+	s := Scenario{Duration: 11, Faults: []fault.Fault{{Period: 5, Down: 2}, {Period: 7, Down: 1}}}
+	if got, want := s.Disturbances(0), []Span{{0, 2}, {5, 8}, {10, 11}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

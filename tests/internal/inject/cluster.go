@@ -17,7 +17,10 @@ import (
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
-// Cluster is the cluster of a scenario. The machine of a clone follows the members in Nodes.
+// writerDelay is the distance of a writer that is about to be cut off. A faster ring would not use token shortcuts.
+const writerDelay = 500 * time.Microsecond
+
+// Cluster is the cluster of a scenario. The machines of a clone and of corosync-qnetd follow the members in Nodes.
 type Cluster struct {
 	*netns.Cluster
 	scenario faults.Scenario
@@ -47,12 +50,22 @@ func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
 			{Key: "knet_pmtud_interval", Value: "30"},
 		}
 	}
+	if s.Device != "" {
+		netns.Need(t, "corosync-qdevice", "corosync-qnetd")
+		opt.Nodes, opt.Links = opt.Nodes+1, deviceLink+1
+	}
 	c := &Cluster{Cluster: netns.New(t, opt), scenario: s}
+	for _, n := range c.Members() {
+		c.must(n.WriteConf(c.conf()))
+	}
 	for _, f := range s.Faults {
 		if f.Kind.Shapes() {
 			c.shaping = append(c.shaping, f)
 			c.standby = append(c.standby, fault.Fault{Kind: fault.Loss, Node: f.Node})
 		}
+	}
+	if s.Writer != 0 && slices.ContainsFunc(faults.Outages(), s.Has) {
+		c.standby = append(c.standby, fault.Fault{Kind: fault.Delay, Node: s.Writer, Delay: writerDelay})
 	}
 	c.Shape(s.Seed, c.standby...)
 	return c
@@ -61,13 +74,15 @@ func New(t testing.TB, s faults.Scenario, daemon netns.Daemon) *Cluster {
 // Members returns the nodes of the nodelist.
 func (c *Cluster) Members() []*netns.Node { return c.Nodes[:c.scenario.Nodes] }
 
-// StartFaults applies the scenario's faults until stop is called or the test ends.
+// StartFaults applies the scenario's faults until stop is called or the test ends. Each call is one episode.
 func (c *Cluster) StartFaults() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
+	unblock := c.blockPaths()
 	stop = sync.OnceFunc(func() {
 		cancel()
 		running.Wait()
+		unblock()
 		c.Shape(c.scenario.Seed, c.standby...)
 	})
 	c.T().Cleanup(stop)
@@ -87,6 +102,10 @@ func (c *Cluster) StartFaults() (stop func()) {
 		case fault.SlowCPU:
 			daemon := c.Node(f.Node).Proc()
 			running.Go(func() { alternate(ctx, f, daemon.Stop, daemon.Continue) })
+		case fault.Pause:
+			daemon := c.Node(f.Node).Proc()
+			daemon.Stop()
+			undoAtStop(daemon.Continue)
 		case fault.HungDisk:
 			undoAtStop(c.hangDisk(c.Node(f.Node)))
 		case fault.Clone:
@@ -95,6 +114,28 @@ func (c *Cluster) StartFaults() (stop func()) {
 		}
 	}
 	return stop
+}
+
+// blockPaths applies cuts, isolations and partitions at the receivers, so that they include multicasts.
+func (c *Cluster) blockPaths() (unblock func()) {
+	var filtered []*netns.Node
+	for _, to := range c.Members() {
+		var rules []netns.DropRule
+		for _, from := range c.Members() {
+			if slices.ContainsFunc(c.scenario.Faults, func(f fault.Fault) bool { return !f.Kind.Shapes() && f.Blocks(0, from.ID, to.ID) }) {
+				rules = append(rules, netns.DropRule{From: from.IP(0), Percent: 100})
+			}
+		}
+		if rules != nil {
+			to.DropInbound(rules...)
+			filtered = append(filtered, to)
+		}
+	}
+	return func() {
+		for _, n := range filtered {
+			n.DropInbound()
+		}
+	}
 }
 
 func (c *Cluster) carrierSwitch(n *netns.Node) (down, up func()) {
