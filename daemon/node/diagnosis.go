@@ -151,7 +151,7 @@ func (n *Node) inspect() {
 		return
 	}
 	r.Relayed(relayed)
-	r.Tick()
+	n.stats.Rearrange(prefixIncidents, r.Tick)
 	if report := n.env.Diagnosis.Inspect; report != nil {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
 		if n.configSync != nil {
@@ -288,6 +288,13 @@ func (n *Node) registerDiagnosis(r *stats.Registry) {
 		failures, nearMisses := recorder.Counts()
 		o.Uint64("failures", failures)
 		o.Uint64("near_misses", nearMisses)
+		recorder.Stalls(func(node uint32, count incident.StallCount) {
+			if o.Under(fmt.Sprintf("node%d.", node)) {
+				o.Uint64("stalls", count.Total)
+				o.Uint64("recent_stalls", count.Recent)
+				o.String("stall_cause", count.Cause)
+			}
+		})
 		recorder.Absent(func(node uint32, cause string, since time.Time) {
 			if o.Under(fmt.Sprintf("node%d.", node)) {
 				o.String("cause", cause)

@@ -124,6 +124,25 @@ groups:
             The membership is flapping, and each change pauses message delivery. `corosync-status --incidents` shows
             the causes. Typical ones are a faulty link, a paused host and a token timeout that is too short.
 
+      - alert: CorosyncNodeStallsRing
+        expr: max by (job, node) (increase(corosync_node_stalls_total[10m])) >= 3
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.node }} repeatedly stalls the ring
+          description: >-
+            Its pauses or outages are too short for an eviction, but delay all clients. `corosync-status --check`
+            shows which it is. Look for VM snapshots, swapping or a flapping link on {{ $labels.node }}.
+
+      - alert: CorosyncNetworkStallsRing
+        expr: max by (job) (increase(corosync_network_stalls_total[10m])) >= 3
+        labels:
+          severity: warning
+        annotations:
+          summary: Outages between the nodes of {{ $labels.job }} repeatedly stall the ring
+          description: >-
+            The evidence singles out no node. Check the switches and both ends of the links, and add an independent link.
+
       - alert: CorosyncRetransmissions
         expr: >-
           rate(corosync_totem_retransmissions_total[5m])
@@ -151,7 +170,8 @@ groups:
           description: >-
             This is close to the token timeout, after which the membership is re-formed and nodes may be fenced.
             Find the overloaded or distant node with corosync_totem_token_work_seconds and
-            corosync_link_latency_seconds. If the latency is expected, raise token in corosync.conf.
+            corosync_link_latency_seconds. If the latency is expected, raise token, but first check the new file with
+            `corosync -t -c FILE`: under sbd or Proxmox VE, too high a value lets one failure reset all nodes.
 
       - alert: CorosyncNotScheduled
         expr: corosync_late_turn_delay_seconds and time() - corosync_late_turn_timestamp_seconds < 600
@@ -173,7 +193,8 @@ groups:
           summary: corosync on {{ $labels.instance }} does not run the installed version
           description: >-
             `corosync-status --check` shows why the last live upgrade failed. Fix the cause and run
-            `corosync-cfgtool --replace` on that node, or restart corosync there during maintenance.
+            `corosync-cfgtool --replace` on that node, or restart corosync there during maintenance, if
+            `corosync-status --ok-to-stop` agrees.
 
       - alert: CorosyncServiceFailed
         expr: corosync_service_state{state="failed"} == 1

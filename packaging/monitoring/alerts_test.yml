@@ -76,6 +76,10 @@ tests:
       - {series: 'corosync_service_state{job="c",instance="n2:10405",service="b",state="waiting"}', values: 0x115 1x5}
       - {series: 'corosync_service_state{job="c",instance="n2:10405",service="d",state="running"}', values: 1x120}
       - {series: 'corosync_service_differing_replicas{job="c",instance="n2:10405",service="d"}', values: 1x120}
+      - {series: 'corosync_node_stalls_total{job="c",instance="n2:10405",node="n3"}', values: 0+1x120}
+      - {series: 'corosync_node_stalls_total{job="c",instance="n4:10405",node="n3"}', values: 0+1x120}
+      - {series: 'corosync_node_stalls_total{job="c",instance="n4:10405",node="n2"}', values: 0x110 2x9}
+      - {series: 'corosync_network_stalls_total{job="c",instance="n2:10405"}', values: 0+1x120}
       # A slow ring, and one whose token was late once.
       - {series: 'corosync_totem_token_rotation_seconds{job="c",instance="n2:10405"}', values: 0.6x120}
       - {series: 'corosync_totem_token_timeout_seconds{job="c",instance="n2:10405"}', values: 1x120}
@@ -98,6 +102,8 @@ tests:
           - {labels: '{alertname="CorosyncRetransmissions"}', value: 1}
           - {labels: '{alertname="CorosyncTokenSlow"}', value: 2}
           - {labels: '{alertname="CorosyncNotScheduled"}', value: 1}
+          - {labels: '{alertname="CorosyncNodeStallsRing"}', value: 1}
+          - {labels: '{alertname="CorosyncNetworkStallsRing"}', value: 1}
           - {labels: '{alertname="CorosyncUpgradePending"}', value: 1}
           - {labels: '{alertname="CorosyncServiceFailed"}', value: 1}
           - {labels: '{alertname="CorosyncServiceUnavailable"}', value: 1}

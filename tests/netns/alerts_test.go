@@ -131,6 +131,13 @@ func TestAlerts(t *testing.T) {
 	pause := func(d time.Duration) func() {
 		return func() { n2.Pause(); time.Sleep(d); n2.Resume(); time.Sleep(2 * time.Second) }
 	}
+	fires("CorosyncNodeStallsRing", pause(1200*time.Millisecond))
+	fires("CorosyncNetworkStallsRing", func() {
+		l.Partition([]int{1, 2}, []int{3, 4})
+		time.Sleep(1200 * time.Millisecond)
+		l.Heal()
+		time.Sleep(2 * time.Second)
+	})
 	fires("CorosyncNotScheduled", pause(1800*time.Millisecond))
 	fires("CorosyncTokenSlow", pause(1800*time.Millisecond))
 	fires("CorosyncRingChangesOften", pause(2500*time.Millisecond))

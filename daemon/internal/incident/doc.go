@@ -2,6 +2,7 @@
 //
 //	outage    the token is late, the loop has stalled, or a new ring is forming    recorder.go
 //	stall     a message, a synchronization or a new ring takes too long    stall.go
+//	gap       the token is overdue, however briefly; counted for the node at fault    gap.go, tally.go
 //	probes    to both ring neighbours tell loss, an MTU black hole and silence apart    probe.go
 //	facts     are what one node has observed    fact.go
 //	accounts  carry a node's facts to the other members of the ring that ended    exchange.go

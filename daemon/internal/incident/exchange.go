@@ -19,6 +19,8 @@ type account struct {
 	TokenSeq uint32 `json:"token_seq,omitempty"`
 	// Stall accounts belong to the latest stall of the ring From.
 	Stall bool `json:"stall,omitempty"`
+	// Gap accounts belong to no incident, and are told apart like near misses.
+	Gap bool `json:"gap,omitempty"`
 
 	Final  bool      `json:"final,omitempty"`
 	Time   time.Time `json:"time"`
@@ -74,6 +76,8 @@ func (r *Recorder) Receive(from uint32, msg []byte) {
 		return
 	}
 	switch {
+	case a.Gap:
+		r.receiveGap(&a)
 	case from == r.env.Self:
 		r.delivered(&a)
 	case a.Stall:

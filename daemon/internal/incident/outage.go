@@ -123,6 +123,9 @@ func (r *Recorder) Confchg(c *totem.Configuration) {
 	r.ring, r.members, r.left, r.announced, r.outage = c.Ring, numbers(c.Members), nil, nil, nil
 	r.run.Ring, r.run.Members, r.tokenAt = c.Ring.Seq, r.members, now
 	r.stall = stall{}
+	if len(left)+len(c.Joined) > 0 {
+		r.gaps.current, r.gaps.wakeAt = nil, 0
+	}
 	defer r.sendSoon()
 	if before == nil {
 		r.started()

@@ -44,6 +44,7 @@ func (r *Recorder) Tick() {
 	}
 	r.checkPeers()
 	r.checkStall()
+	r.tally.settle(r.tokenAt)
 	r.timeQuorumLoss()
 }
 

@@ -202,6 +202,7 @@ func (r *Recorder) observePeer(o *outage, p *path) {
 }
 
 func (r *Recorder) probeReply(from totem.NodeID, id uint8, large bool) {
+	r.gapReply(uint32(from))
 	for _, o := range r.surveyed {
 		o.survey.reply(from, id, large)
 	}

@@ -75,6 +75,8 @@ type Recorder struct {
 	announced []fact // departures from the current ring
 	linksUpAt clock.Instant
 	stall     stall
+	gaps      gapWatch
+	tally     tally
 	quorum    quorumState
 	peers     map[uint32]*peerState
 	sendTimer clock.Timer
@@ -86,13 +88,18 @@ func New(env Env, loaded *Loaded) *Recorder {
 	r := &Recorder{env: env, names: map[uint32]string{}, peers: map[uint32]*peerState{}, history: loaded.history, run: loaded.run}
 	r.file = statefile.New(statefile.Env{Turns: env.Turns, Offload: env.Offload, Log: env.Log}, loaded.path, r.lines)
 	r.probeAlarm = env.Turns.NewAlarm(r.probe)
+	r.gaps.alarm, r.tally.counts = env.Turns.NewAlarm(func() {}), map[uint32]*StallCount{} // watchGap follows the alarm
 	if env.Network != nil {
 		env.Network.OnProbeReply(r.probeReply)
 	}
 	if loaded.problem != nil {
 		env.Log.Warningf("Incident history: %v", loaded.problem)
 	}
-	env.Turns.OnTurnEnd(func() { r.observe(env.Progress()) })
+	env.Turns.OnTurnEnd(func() {
+		p := env.Progress()
+		r.observe(p)
+		r.watchGap(p)
+	})
 	return r
 }
 

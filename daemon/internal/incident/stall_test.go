@@ -100,13 +100,14 @@ func TestStallNamesTheNodeAtFault(t *testing.T) {
 			if rec := s.only(t, ipcmsg.IncidentStall, want); rec.Outage < 630_000 || rec.Outage > 640_000 || (s.Stuck() == nil) != s.forming {
 				t.Errorf("outage of %d ms, stuck: %v", rec.Outage, s.Stuck())
 			}
+			sent := s.sent
 			s.laggard, s.syncing, s.forming = 0, nil, false
 			if s.runFor(1); s.Stuck() != nil {
 				t.Error("the stall has not ended")
 			}
-			if len(s.sent) > 0 {
+			if len(sent) > 0 {
 				other := new(scripted).start()
-				other.Receive(2, s.sent[len(s.sent)-1])
+				other.Receive(2, sent[len(sent)-1])
 				other.only(t, ipcmsg.IncidentStall, want)
 			}
 		})

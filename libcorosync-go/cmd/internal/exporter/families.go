@@ -39,6 +39,10 @@ var (
 		"Membership changes other than joins, clean stops and removals. Absent with the C daemon.")
 	nearMisses = counter("near_misses",
 		"Outages that the ring survived, such as a token that took over half its timeout. Absent with the C daemon.")
+	nodeStalls = counter("node_stalls",
+		"Times a pause or outage of the node stalled the ring without changing its members. Absent with the C daemon.", "node")
+	networkStalls = counter("network_stalls",
+		"Times an outage that is attributed to no single node stalled the ring. Absent with the C daemon.")
 	nodeJoins = counter("node_joins",
 		"Times the node has joined since the local daemon started.", "node")
 

@@ -26,6 +26,23 @@ func (r *reading) readIncidents() error {
 			}
 		}
 		r.addBool(nodeStopped, ipcmsg.Planned(cause), n.label)
+		if count, err = r.stalls(n.id); err != nil {
+			return err
+		}
+		r.add(nodeStalls, float64(count), n.label)
 	}
+	if count, err = r.stalls(0); err != nil {
+		return err
+	}
+	r.add(networkStalls, float64(count))
 	return r.statistic("incidents.near_misses", key{family: nearMisses})
+}
+
+// stalls returns the stalls that a node has caused. Node 0 is the network.
+func (r *reading) stalls(node uint32) (uint64, error) {
+	count, err := cmap.Get[uint64](r.ctx, r.stats, fmt.Sprintf("stats.incidents.node%d.stalls", node))
+	if errors.Is(err, cserr.NotExist) {
+		return 0, nil
+	}
+	return count, err
 }

@@ -58,7 +58,8 @@ func (c *Cluster) quorumAdvice() string {
 	if c.isolated() {
 		return "Resolve quarantined first. Do not lower the expected votes: the other nodes have quorum."
 	}
-	return "Restore the missing nodes, unless this node was removed from their cluster. If they are permanently down, lower the expected votes with corosync-quorumtool -e."
+	return "Restore the missing nodes, unless this node was removed from their cluster. Only if you have confirmed that they are " +
+		"powered off and stay off, lower the expected votes with corosync-quorumtool -e. If they are merely unreachable, that causes split brain."
 }
 
 // checkAbsences reports the missing nodes, grouped by cause.

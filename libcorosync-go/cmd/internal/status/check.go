@@ -47,6 +47,7 @@ func (c *Cluster) check() []Finding {
 		found = append(found, Finding{ID: id, Nodes: list(nodes), What: what, Why: why, Do: do})
 	}
 	c.checkMembership(add)
+	c.checkStalls(add)
 	c.checkDevice(add)
 	c.checkLinks(add)
 	c.checkSettings(add)
@@ -160,7 +161,8 @@ func (c *Cluster) checkNodes(add adder) {
 		}
 		if late >= slowTurns {
 			add("late", []uint32{n.ID}, fmt.Sprintf("%s: the daemon missed its scheduling deadline %d times in 10 minutes", n.called(), late),
-				"Other nodes may declare it failed.", "Give the node more CPU time or raise totem.token. The finding clears 10 minutes later, or with: corosync-cmapctl -C schedmiss")
+				"Other nodes may declare it failed.", "Give the node more CPU time. Raise totem.token only if corosync -t -c FILE "+
+					"then reports no conflict with a watchdog. The finding clears 10 minutes later, or with: corosync-cmapctl -C schedmiss")
 		}
 	}
 	for _, report := range reports {
