@@ -124,7 +124,8 @@ var Schema = []Key{
 		Time without the token after which a node starts a membership change. It is the main setting for failure
 		detection, and most other timeouts are derived from it; see TIMEOUTS. A lower value speeds up failover, but a
 		shorter network outage or scheduling delay then removes a healthy node. Raise it if the log reports late tokens
-		or that the process was not scheduled. Use the same value on all nodes.`},
+		or that the process was not scheduled, but first check the new file with corosync -t: under sbd or Proxmox VE, too
+		high a value lets one failure reset all nodes. Use the same value on all nodes.`},
 	{Name: "totem.token_coefficient", Type: u32, Default: "650", Unit: "ms", Zero: true, Help: `
 		Time added to token for each node beyond the second in the nodelist, also when token is set explicitly. It lets
 		the timeout grow with the ring. Set 0 if failure detection must take the same time at any cluster size, for
@@ -350,7 +351,8 @@ var Schema = []Key{
 		value below the real total can let two partitions be quorate.`},
 	{Name: "quorum.two_node", Type: u8, Default: "0", Help: `
 		With 1, either node of a two-node cluster is quorate alone. Both stay quorate when the network between them
-		fails, so fencing is required. Set it if there are two nodes and no quorum device.`},
+		fails, so it needs fencing by a power switch or by sbd with a disk. Never set it on Proxmox VE or with watchdog-only
+		sbd. Prefer a quorum device.`},
 	{Name: "quorum.wait_for_all", Type: u8, Default: "0; with two_node: 1", Reload: Restart, Help: `
 		With 1, a node that starts or has lost quorum is not quorate until all expected votes are present or it joins a
 		quorate partition. This keeps a freshly started partition from fencing the rest, but the cluster cannot start
@@ -358,7 +360,7 @@ var Schema = []Key{
 	{Name: "quorum.last_man_standing", Type: u8, Default: "0", Reload: Restart, Help: `
 		With 1, a quorate partition lowers the expected votes to its own size after nodes fail. The cluster then
 		survives successive failures down to two nodes, while a minority of the configured nodes can be quorate. Use it
-		together with wait_for_all.`},
+		only with wait_for_all and a fence device, and never on Proxmox VE or with watchdog-only sbd.`},
 	{Name: "quorum.last_man_standing_window", Type: u32, Default: "10000", Unit: "ms", Reload: Restart, Help: `
 		Time for which the membership must be stable before last_man_standing lowers the expected votes. A lower value
 		tolerates failures in quicker succession. Keep it above token plus consensus, so that all failures of one event

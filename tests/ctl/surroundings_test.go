@@ -47,6 +47,16 @@ func TestProxmox(t *testing.T) {
 	}
 }
 
+// With two_node, both sides of a split would start the same guests.
+func TestProxmoxWithTwoNodes(t *testing.T) {
+	c := newMachines(t, netns.Options{Nodes: 2, Listed: 2})
+	c.sh(1, 0, "mkdir -p /run/etc/pve && cp -r /etc/corosync /run/etc && mount --bind /run/etc /etc")
+	c.Start(1)
+	c.sh(1, 0, "until corosync-status --check | grep 'pvecm qdevice setup'; do sleep 0.5; done")
+	c.sh(1, 0, "! (corosync-status --check; corosync -t) | grep 'set two_node'")
+	c.sh(1, 0, "sed '/provider:/a two_node: 1' /etc/corosync/corosync.conf >/run/new && corosync -t -c /run/new", "two_node is set, but Proxmox VE")
+}
+
 func TestStatusSaysWhyANodeIsBehind(t *testing.T) {
 	c := newCluster(t, netns.Options{Nodes: 3, Listed: 3})
 	c.ctl(3, done, "disable")

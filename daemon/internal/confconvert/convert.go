@@ -101,7 +101,7 @@ func (d *document) convertQuorum(nodes int) {
 		}
 	case nodes == 2:
 		d.appendLines("quorum {", "\tprovider: "+config.Votequorum, "\ttwo_node: 1", "}")
-		d.note("Added two_node, so that one node keeps quorum alone. That requires fencing.")
+		d.note("Added two_node, so that one node keeps quorum alone. That requires fencing, and a watchdog alone is not enough.")
 	default:
 		d.appendLines("quorum {", "\tprovider: "+config.Votequorum, "}")
 	}

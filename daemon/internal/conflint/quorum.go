@@ -118,10 +118,10 @@ func (l *linter) shrinkingQuorum(voters int) {
 	case !last.on() || voters == 2 && !l.option("auto_tie_breaker").on(): // no partition of two nodes is a majority
 	case l.option("wait_for_all").on():
 		l.permits(last.line, "last_man_standing", "the shrunken cluster can split while a node returns",
-			"use it only with fencing, or replace it with a quorum device")
+			"use it only with fencing by a power switch or disk, or replace it with a quorum device")
 	default:
 		l.permits(last.line, "last_man_standing without wait_for_all", "failed nodes that restart can form a second quorum",
-			"set wait_for_all to 1 and use fencing, or replace it with a quorum device")
+			"set wait_for_all to 1 and use fencing by a power switch or disk, or replace it with a quorum device")
 	}
 	if downscale := l.option("allow_downscale"); downscale.on() {
 		l.permits(downscale.line, "allow_downscale", "nodes that have left can form a second quorum",

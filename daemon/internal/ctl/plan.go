@@ -68,6 +68,7 @@ func planText(p *confapi.Plan) string {
 	}
 	if len(p.Restart) > 0 {
 		fmt.Fprintf(&b, "Needs a restart of corosync on each node: %s\n", strings.Join(p.Restart, ", "))
+		b.WriteString("Run 'corosyncctl ok-to-stop' before each one: a loss of quorum stops resources, and can reset hosts.\n")
 	}
 	return b.String()
 }

@@ -101,7 +101,8 @@ func (d *draft) dropTieBreaker(id uint32) {
 func (s *session) adviseOnQuorum(text []byte) {
 	switch {
 	case number(text, twoNodeKey) != 0:
-		s.note("two_node is on: either node stays quorate without the other, so the cluster needs fencing or a third vote.")
+		s.note("two_node is on: either node stays quorate without the other, so the cluster needs fencing or a third vote. " +
+			"Fencing by watchdog alone is not enough.")
 	case number(text, tieBreakerKey) != 0 && count(text).votes%2 == 1 && number(text, "quorum.wait_for_all") == 0:
 		// The key stays, because running daemons could not turn it on again.
 		s.note("auto_tie_breaker is suspended until the number of votes is even again.")

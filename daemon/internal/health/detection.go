@@ -30,8 +30,9 @@ func examineQuarantine(cfg *config.Config, d srp.Detection) []finding {
 		return nil
 	}
 	return []finding{{"quarantined", "quarantined for stalling delivery: " + nodeNames(cfg, nodes),
-		"Such a node is excluded until it has responded reliably for a while, or is needed for quorum.",
-		"Look for packet loss, a flapping link or overload there. After the repair, wait or restart corosync on that node."}}
+		"It held up the ring for token + consensus, or repeatedly for longer than token. It has no quorum, and may be fenced.",
+		"Look for packet loss, a flapping link or overload there. It rejoins within seconds of the repair, " +
+			"or after a longer probation from its third eviction in a row. Do not lower its expected votes."}}
 }
 
 // withSilence returns the configuration with the silence_timeout that is in effect.
@@ -60,9 +61,9 @@ func examineSilence(cfg *config.Config, db *icmap.Map, members []totem.NodeID) [
 	if cfg.Totem.SilenceMs == 0 || obstacle == "" && len(members) == 0 {
 		return nil
 	}
-	what, advice := "with "+obstacle, "Lower totem.token instead, and remove the key."
+	what, advice := "with "+obstacle, "Remove the key. For faster detection lower totem.token, but keep it above the longest pause of a healthy node."
 	if obstacle == "" {
-		what, advice = "because of "+nodeNames(cfg, members), "Run the current corosync-go with the key on all nodes."
+		what, advice = "because of "+nodeNames(cfg, members), "Run the current corosync-go with the key on all nodes, if no healthy node ever pauses for that long."
 	}
 	return []finding{{"silence-inactive", "silence_timeout does not apply " + what,
 		fmt.Sprintf("A node that is cut off might keep quorum, so failure detection takes token + consensus, %v.",

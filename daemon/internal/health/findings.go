@@ -33,21 +33,11 @@ func publish(list []finding, db *icmap.Map) {
 
 // examine looks at the configuration. root is the root directory.
 func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
-	timeout, file := watchdog(root)
-	return append(examineWatchdog(cfg, timeout, file), examineCluster(cfg, db)...)
+	s := readStack(root, cib{})
+	return s.withPrecautions(append(examineWatchdog(&cfg.Totem.Params, deviceWait(cfg, db), &s), examineCluster(cfg, db, &s)...))
 }
 
-func examineWatchdog(cfg *config.Config, timeout time.Duration, file string) (list []finding) {
-	if timeout != 0 && cfg.Totem.Notice() >= timeout {
-		list = append(list, finding{"watchdog-short",
-			fmt.Sprintf("failure detection takes up to %v, but the sbd watchdog timeout is only %v", cfg.Totem.Notice(), timeout),
-			"A single node failure can make sbd reset all surviving nodes.",
-			"Raise SBD_WATCHDOG_TIMEOUT in " + file + ", or lower totem.token, totem.token_coefficient or totem.consensus."})
-	}
-	return list
-}
-
-func examineCluster(cfg *config.Config, db *icmap.Map) (list []finding) {
+func examineCluster(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {
 	links := 0
 	for i := range cfg.Links {
 		if cfg.Links[i].Configured {
@@ -56,17 +46,15 @@ func examineCluster(cfg *config.Config, db *icmap.Map) (list []finding) {
 	}
 	if links == 1 && len(cfg.Nodes) > 1 {
 		advice := "Give each node a name, and an address on a second network as ring1_addr, in corosync.conf; then reload. corosyncctl config set does both."
+		if s.proxmox {
+			advice = "Give each node an address on a second network as ring1_addr in /etc/pve/corosync.conf, and raise config_version."
+		}
 		if cfg.Totem.Transport != config.Knet {
 			advice = string(cfg.Totem.Transport) + " has only one link. Stop all nodes, set totem.transport to knet, and give each node a name and a ring1_addr."
 		}
 		list = append(list, finding{"one-link", "the cluster has no redundant link", "A single link or switch failure can partition the cluster.", advice})
 	}
-	if votes := votesOf(cfg); votes > 0 && votes%2 == 0 && cfg.Quorum.Device == "" && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
-		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has an even number of votes (%d) and no tie-breaker", votes),
-			"After an even split, neither partition is quorate.",
-			"Add a quorum device (corosync-qdevice), or set two_node in a two-node cluster, or set auto_tie_breaker and restart each node."})
-	}
-	return list
+	return append(list, examineVotes(cfg, db, s)...)
 }
 
 // votesOf is the sum of the votes in the nodelist; 0 if no votes are counted.

@@ -23,10 +23,15 @@ func Print(w io.Writer, cfg *config.Config, db *icmap.Map) {
 }
 
 // Warn logs the conditions that a starting daemon warns about.
-func Warn(log logsys.Logger, cfg *config.Config, logging logsys.Settings) {
+func Warn(log logsys.Logger, cfg *config.Config, db *icmap.Map, logging logsys.Settings) {
 	warnExposed(cfg, logging, log)
-	if w := outlasted(&cfg.Totem.Params, "/"); w != "" {
-		log.Warningf("%s", w)
+	if silenceObstacle(cfg, db) != "" {
+		cfg = withSilence(cfg, 0)
+	}
+	for _, f := range examine(cfg, db, "/") {
+		if f.id == "watchdog-short" || f.id == "unsafe-quorum" {
+			log.Warningf("%s", f)
+		}
 	}
 	for _, f := range examineStorage(&cfg.System) {
 		log.Warningf("%s", f)

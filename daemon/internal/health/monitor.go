@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,7 @@ type Monitor struct {
 	PendingDurability func() (notYet, still []string)
 
 	last     node.Condition
+	stack    *stack // nil until it has been read
 	host     hostState
 	hostAt   clock.Instant
 	checking bool
@@ -32,9 +34,7 @@ type Monitor struct {
 
 // hostState is the result of the checks that read files.
 type hostState struct {
-	watchdog     time.Duration
-	watchdogFile string
-	findings     []finding
+	findings []finding
 	// diskFast ends the timing of writes, which would keep an idle disk busy.
 	diskFast bool
 }
@@ -48,6 +48,11 @@ func (m *Monitor) Update(c node.Condition) {
 	}
 	m.checking = true
 	system, next := c.Config.System, hostState{diskFast: m.host.diskFast}
+	s := *cmp.Or(m.stack, &stack{})
+	m.Offload(func() { s = readStack("/", s.pacemaker) }, func() { // apart from the state directory, which may hang
+		m.stack = &s
+		m.publish()
+	})
 	m.Offload(func() { next.examine(&system) }, func() {
 		m.host, m.hostAt, m.checking = next, m.Turns.Now(), false
 		m.publish()
@@ -55,7 +60,6 @@ func (m *Monitor) Update(c node.Condition) {
 }
 
 func (h *hostState) examine(system *config.System) {
-	h.watchdog, h.watchdogFile = watchdog("/")
 	h.findings = examineStorage(system)
 	if !h.diskFast {
 		slow := examineDisk(system.StateDir)
@@ -65,11 +69,14 @@ func (h *hostState) examine(system *config.System) {
 
 func (m *Monitor) publish() {
 	cfg, detection := m.last.Config, m.last.Detection
-	list := slices.Concat(examineWatchdog(withSilence(cfg, detection.Silence), m.host.watchdog, m.host.watchdogFile),
-		examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examineCluster(cfg, m.DB), examinePriority(cfg),
+	list := slices.Concat(examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
 		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineDurability(m.PendingDurability()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)
+	if s := m.stack; s != nil {
+		timeouts := &withSilence(cfg, detection.Silence).Totem.Params
+		list = s.withPrecautions(slices.Concat(list, examineWatchdog(timeouts, deviceWait(cfg, m.DB), s), examineCluster(cfg, m.DB, s)))
+	}
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {

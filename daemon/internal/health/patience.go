@@ -66,15 +66,3 @@ func patience(p *config.Params) string {
 	}
 	return fmt.Sprintf("A node failure is detected within %v (%s).", p.Notice(), why)
 }
-
-// outlasted tells the operator of a cluster that would reset all its machines when one dies: sbd sees no healthy cluster while a new
-// ring forms. It is empty if all is well. root is the root directory.
-func outlasted(p *config.Params, root string) string {
-	timeout, file := watchdog(root)
-	if timeout == 0 || p.Notice() < timeout {
-		return ""
-	}
-	return fmt.Sprintf("A single node failure can make sbd reset all surviving nodes: failure detection takes up to %v, "+
-		"but the sbd watchdog timeout is only %v. "+
-		"Raise SBD_WATCHDOG_TIMEOUT in %s, or lower totem.token, totem.token_coefficient or totem.consensus.", p.Notice(), timeout, file)
-}

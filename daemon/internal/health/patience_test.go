@@ -1,8 +1,8 @@
 package health
 
 import (
-	"os"
-	"path/filepath"
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -20,22 +20,13 @@ func TestWatchdogIsOutlasted(t *testing.T) {
 	}{
 		{"no sbd", nil, defaults, ""},
 		{"installed, not in use", map[string]string{"etc/default/sbd": "SBD_WATCHDOG_TIMEOUT=5\n"}, defaults, ""},
-		{"in use", map[string]string{"run/sbd.pid": "7", "etc/default/sbd": "#SBD_WATCHDOG_TIMEOUT=60\n"}, defaults, "timeout is only 5s. Raise SBD_WATCHDOG_TIMEOUT in /etc/default/sbd"},
-		{"enabled", map[string]string{"etc/systemd/system/corosync.service.requires/sbd.service": "", "etc/sysconfig/sbd": `SBD_WATCHDOG_TIMEOUT="8"`}, defaults, "timeout is only 8s. Raise SBD_WATCHDOG_TIMEOUT in /etc/sysconfig/sbd"},
+		{"in use", map[string]string{"run/sbd.pid": "7", "etc/default/sbd": "#SBD_WATCHDOG_TIMEOUT=60\n"}, defaults, "timeout is only 5s.* Raise SBD_WATCHDOG_TIMEOUT in /etc/default/sbd"},
+		{"enabled", map[string]string{"etc/systemd/system/corosync.service.requires/sbd.service": "", "etc/sysconfig/sbd": `SBD_WATCHDOG_TIMEOUT="8"`}, defaults, "timeout is only 8s.* Raise SBD_WATCHDOG_TIMEOUT in /etc/sysconfig/sbd"},
 		{"patient", map[string]string{"run/sbd.pid": "7", "etc/default/sbd": "SBD_WATCHDOG_TIMEOUT=9\n"}, defaults, ""},
 		{"silence", map[string]string{"run/sbd.pid": "7"}, config.Params{TokenMs: 3650, ConsensusMs: 4380, SilenceMs: 3000}, ""},
 	} {
-		root := t.TempDir()
-		for file, text := range c.files {
-			path := filepath.Join(root, file)
-			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if got := outlasted(&c.p, root); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		host := readStack(hostWith(t, c.files), cib{})
+		if got := strings.Trim(fmt.Sprint(examineWatchdog(&c.p, 0, &host)), "[]"); !regexp.MustCompile(c.want).MatchString(got) || (got == "") != (c.want == "") {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}

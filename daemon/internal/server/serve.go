@@ -100,7 +100,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	lockMemory(s.log)
 	s.gcPercent = tuneRuntime()
 	if from == nil {
-		health.Warn(s.log, cfg, sys.Settings())
+		health.Warn(s.log, cfg, db, sys.Settings())
 	} else {
 		debug.SetGCPercent(-1) // no collection may delay the takeover; see garbageRest
 	}

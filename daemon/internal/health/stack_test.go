@@ -1,0 +1,103 @@
+package health
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+func hostWith(t *testing.T, files map[string]string) string {
+	t.Helper()
+	root := t.TempDir()
+	for file, text := range files {
+		path := filepath.Join(root, file)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
+
+func TestQuorumAdviceFollowsFencing(t *testing.T) {
+	const cibFile, device = "var/lib/pacemaker/cib/cib.xml", `<primitive class="stonith" type="fence_sbd"/>`
+	type files = map[string]string
+	for name, x := range map[string]struct {
+		files  files
+		fenced bool
+	}{
+		"nothing":             {nil, false},
+		"Proxmox VE":          {files{"etc/pve/x": "", "etc/corosync/fence.conf": "device {"}, false},
+		"watchdog-only sbd":   {files{"run/sbd.pid": "", "etc/default/sbd": "#SBD_DEVICE=/dev/a\nSBD_DEVICE=\"\"", cibFile: device}, false},
+		"sbd with a disk":     {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`, cibFile: device}, true},
+		"unused disk":         {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`}, false},
+		"fencing disabled":    {files{cibFile: `<nvpair value="False" name="stonith-enabled"/>` + device}, false},
+		"fence_watchdog":      {files{cibFile: `<primitive class="stonith" type="fence_watchdog"/>`}, false},
+		"fencing service":     {files{"etc/corosync/fence.conf": "device {", cibFile: "<cib><dama"}, true},
+		"service, but not HA": {files{"etc/corosync/fence.conf": "device {", cibFile: `<primitive class="ocf"/>`}, false},
+		"dlm_controld":        {files{"etc/dlm/dlm.conf": "device a fence_apc"}, true},
+	} {
+		root := hostWith(t, x.files)
+		reports := func(id, advice string, nodes int, options ...string) bool {
+			cfg := &config.Config{Nodes: slices.Repeat([]config.Node{{Votes: 1}}, nodes), Quorum: config.Quorum{Provider: config.Votequorum}}
+			db := icmap.New()
+			_ = db.SetString(ipcmsg.FenceKey, "")
+			for _, option := range options {
+				_ = db.SetUint8("quorum."+option, 1)
+			}
+			return slices.ContainsFunc(examine(cfg, db, root), func(f finding) bool { return f.id == id && strings.Contains(f.do, advice) })
+		}
+		if reports("even-votes", "set two_node", 2) != x.fenced || reports("even-votes", "two_node", 4) {
+			t.Errorf("%s: wrong advice on two_node", name)
+		}
+		for option, nodes := range map[string]int{"two_node": 2, "last_man_standing": 5, "allow_downscale": 3} {
+			if reports("unsafe-quorum", option, nodes, option) == x.fenced {
+				t.Errorf("%s: wrong verdict on %s", name, option)
+			}
+		}
+		if reports("unsafe-quorum", "", 2, "two_node", "auto_tie_breaker") {
+			t.Errorf("%s: the tie breaker disables two_node", name)
+		}
+	}
+}
+
+func TestWatchdogLimits(t *testing.T) {
+	proxmox, sbd := &stack{proxmox: true}, &stack{sbdTimeout: 15 * time.Second}
+	for i, x := range []struct {
+		host   *stack
+		token  uint32
+		device time.Duration
+		want   string
+	}{
+		{proxmox, 13400, 0, `\[]`}, // 18 nodes
+		{proxmox, 14050, 0, "60 s HA watchdog"},
+		{proxmox, 3000, defaultSyncTimeout, `\[]`},
+		{proxmox, 10000, defaultSyncTimeout, "sync_timeout adds 30s"},
+		{sbd, 3000, 0, `\[]`},
+		{sbd, 3000, defaultSyncTimeout, "stonith-watchdog-timeout.* 84.*SBD_WATCHDOG_TIMEOUT.* 42.*ok-to-stop"},
+	} {
+		list := examineWatchdog(&config.Params{TokenMs: x.token, ConsensusMs: x.token * 6 / 5}, x.device, x.host)
+		if got := fmt.Sprint(x.host.withPrecautions(list)); !regexp.MustCompile(x.want).MatchString(got) {
+			t.Errorf("case %d: %s lacks %q", i, got, x.want)
+		}
+	}
+}
+
+func TestProxmoxDisarmsBeforeStoppingAllNodes(t *testing.T) {
+	cfg := &config.Config{Nodes: make([]config.Node, 3)}
+	cfg.Links[0].Configured = true
+	if got := fmt.Sprint(examine(cfg, icmap.New(), hostWith(t, map[string]string{"etc/pve/x": ""}))); !strings.Contains(got, "Disarm HA") {
+		t.Error(got)
+	}
+}

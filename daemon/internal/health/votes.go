@@ -1,0 +1,71 @@
+package health
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
+
+// examineVotes checks that a split leaves exactly one partition running.
+func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {
+	votes, gap := votesOf(cfg), s.fencingGap(db.Has(ipcmsg.FenceKey))
+	if votes < 2 || cfg.Quorum.Device != "" {
+		return nil
+	}
+	if options := optionsThatNeedFencing(db, votes); options != "" && gap != "" {
+		advice := "While all nodes are up, remove " + options + "."
+		if options != "two_node" {
+			advice += " That takes effect when you restart each node."
+		}
+		if votes%2 == 0 {
+			advice += " " + s.tieBreakerAdvice()
+		}
+		if !s.proxmox {
+			advice += " To keep the setting, fence with a power switch or with sbd on a shared disk."
+		}
+		list = append(list, finding{"unsafe-quorum", options + " is set, but " + gap,
+			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", advice})
+	}
+	if votes%2 == 0 && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
+		advice := s.tieBreakerAdvice()
+		switch {
+		case votes == 2 && gap == "":
+			advice += " Or test fencing, give one node a fencing delay, and set two_node."
+		case votes == 2:
+			advice += " Avoid two_node: " + gap + "."
+		}
+		list = append(list, finding{"even-votes", fmt.Sprintf("the cluster has an even number of votes (%d) and no tie-breaker", votes),
+			"After an even split, neither partition is quorate.", advice})
+	}
+	return list
+}
+
+// optionsThatNeedFencing lists the options in effect with which two partitions can be quorate.
+func optionsThatNeedFencing(db *icmap.Map, votes uint32) string {
+	var options []string
+	tieBreaker := anyOn(db, "quorum.auto_tie_breaker")
+	if anyOn(db, "quorum.two_node") && !tieBreaker {
+		options = append(options, "two_node")
+	}
+	if anyOn(db, "quorum.last_man_standing") && (votes > 2 || tieBreaker) {
+		options = append(options, "last_man_standing")
+	}
+	if anyOn(db, "quorum.allow_downscale") {
+		options = append(options, "allow_downscale")
+	}
+	return strings.Join(options, " with ")
+}
+
+func (s *stack) tieBreakerAdvice() string {
+	const generic = "Add a node or a quorum device (corosync-qdevice), or set auto_tie_breaker and restart each node."
+	switch {
+	case s.proxmox:
+		return "Add a node, or a quorum device with pvecm qdevice setup."
+	case s.sbdTimeout != 0:
+		return generic + " A node or a device may need a longer sbd timeout, so first check the new file with corosync -t -c FILE."
+	}
+	return generic
+}

@@ -1,0 +1,74 @@
+package health
+
+import (
+	"fmt"
+	"regexp"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+)
+
+const (
+	// proxmoxStall is the stall that resets a node: the HA watchdog of 60 s may have been fed 10 s before it began.
+	proxmoxStall = 50 * time.Second
+	// proxmoxDetection leaves time for a second failure, and for pmxcfs to synchronize.
+	proxmoxDetection = 30 * time.Second
+
+	defaultSyncTimeout = 30 * time.Second
+)
+
+// deviceWait returns how long a new membership may wait for the vote of corosync-qdevice.
+func deviceWait(cfg *config.Config, db *icmap.Map) time.Duration {
+	if cfg.Quorum.Device != "net" {
+		return 0
+	}
+	if ms, err := db.GetUint32("quorum.device.sync_timeout"); err == nil {
+		return time.Duration(ms) * time.Millisecond
+	}
+	return defaultSyncTimeout
+}
+
+// examineWatchdog reports timeouts with which the survivors of a failure stall until their watchdogs expire.
+func examineWatchdog(p *config.Params, deviceWait time.Duration, s *stack) []finding {
+	stall := func(detection time.Duration) string {
+		text := fmt.Sprintf("failure detection takes up to %v", detection)
+		if deviceWait > 0 {
+			text += fmt.Sprintf(" and quorum.device.sync_timeout adds %v", deviceWait)
+		}
+		return text
+	}
+	// silence_timeout does not count here, because it ends as soon as a node with Proxmox's own daemon joins.
+	if detection, limit := p.Token()+p.Consensus(), min(proxmoxDetection, proxmoxStall-deviceWait); s.proxmox && detection >= limit {
+		return []finding{{"watchdog-short", stall(detection) + ", which is too long for the 60 s HA watchdog of Proxmox VE",
+			"Node failures can reset all surviving nodes that run HA services.",
+			fmt.Sprintf("In /etc/pve/corosync.conf, set totem.token_coefficient to 125 or lower totem.token, and raise config_version. "+
+				"Keep token + consensus below %v, and below %v together with the sync_timeout of a quorum device.", proxmoxDetection, proxmoxStall)}}
+	}
+	if s.sbdTimeout == 0 || p.Notice()+deviceWait < s.sbdTimeout {
+		return nil
+	}
+	const margin = 5 // seconds
+	needed := int((p.Token()+p.Consensus()+deviceWait+time.Second-1)/time.Second) + margin
+	return []finding{{"watchdog-short", fmt.Sprintf("%s, but the sbd watchdog timeout is only %v", stall(p.Notice()), s.sbdTimeout),
+		"A single node failure can make sbd reset all surviving nodes.",
+		fmt.Sprintf("If Pacemaker's stonith-watchdog-timeout is set, first raise it to at least %d, or resources can run twice. "+
+			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed)}}
+}
+
+// stopsDaemon matches the remedies that take a node out of the cluster.
+var stopsDaemon = regexp.MustCompile(`Stop all nodes|restart( corosync| each node|\.)`)
+
+// withPrecautions extends the remedies that stop a daemon, because under a watchdog that can reset hosts.
+func (s *stack) withPrecautions(list []finding) []finding {
+	for i := range list {
+		switch f := &list[i]; {
+		case !stopsDaemon.MatchString(f.do):
+		case s.proxmox:
+			f.do += " Disarm HA before you stop corosync on a member, because it resets nodes without quorum."
+		case s.sbdTimeout != 0 || s.pacemaker.resources:
+			f.do += " Before you stop a member, run corosync-status --ok-to-stop; if it refuses, first stop Pacemaker on all nodes."
+		}
+	}
+	return list
+}
