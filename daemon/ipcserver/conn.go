@@ -35,6 +35,7 @@ type conn struct {
 	paused    bool  `handover:"-"`         // in Server.paused
 	isClosing bool  `handover:"isClosing"` // to be disconnected at the end of the turn, or gone
 	gone      bool  `handover:"gone"`
+	orphan    bool  `handover:"-"`     // see orphan.go; a successor sees the hang-up again
 	dirty     bool  `handover:"-"`     // in Server.dirty
 	queueing  bool  `handover:"-"`     // in Server.queued
 	later     bool  `handover:"later"` // the request shown last stays in the ring
@@ -86,7 +87,7 @@ func (c *conn) Close() {
 
 // ready handles the events of the client's descriptor.
 func (c *conn) ready(events uint32) {
-	if c.isClosing {
+	if c.isClosing || c.orphan {
 		return
 	}
 	if events&loop.HungUp != 0 && c.coalescing {
@@ -103,14 +104,14 @@ func (c *conn) ready(events uint32) {
 		case c.word == service.FlowOpen:
 			c.serve()
 		case c.link.HungUp():
-			c.Close()
+			c.hungUp()
 		default:
 			// Not before now: a word that turns for a moment only costs nothing unless the client sends meanwhile.
 			c.server.pause(c)
 		}
 	}
 	if events&loop.HungUp != 0 && events&loop.Readable == 0 || events&loop.HungUp != 0 && c.paused {
-		c.Close()
+		c.hungUp()
 	}
 }
 
@@ -137,8 +138,10 @@ func (c *conn) readBatch() {
 		c.lastAsked = c.server.asked
 	}
 	switch {
+	case c.orphan:
+		c.continueOrphan(n, err)
 	case err != nil && !isTemporary(err):
-		c.Close()
+		c.failed(err)
 	case c.coro != nil:
 		if n == limit {
 			c.server.cfg.Loop.Next(c.serveMore)
@@ -205,7 +208,7 @@ func (c *conn) refused(what string, req []byte) {
 // Reply answers a request. If the response ring has no room, the client does not take its answers. The answer is then
 // dropped, as in the C daemon.
 func (c *conn) Reply(parts ...[]byte) {
-	if c.isClosing {
+	if c.isClosing || c.orphan {
 		return
 	}
 	c.unanswered = 0
@@ -214,7 +217,7 @@ func (c *conn) Reply(parts ...[]byte) {
 	case isTemporary(err), errors.Is(err, unix.EMSGSIZE):
 		c.drops++
 	default:
-		c.Close()
+		c.failed(err)
 	}
 }
 
@@ -226,7 +229,7 @@ func (c *conn) EventLater(parts ...[]byte) { c.event(parts, false) }
 
 // event sends an event. The client wakes up for it if that is wanted, or if it has to make room.
 func (c *conn) event(parts [][]byte, wake bool) {
-	if c.isClosing {
+	if c.isClosing || c.orphan {
 		return
 	}
 	if c.readOnly && !c.server.quota.chargeEvent() {
@@ -258,7 +261,7 @@ func (c *conn) event(parts [][]byte, wake bool) {
 		}
 		c.server.log.Errorf("event for pid %d on %s exceeds the message size of the connection", c.creds.PID, c.e.s.Short)
 	default:
-		c.Close()
+		c.failed(err)
 	}
 }
 
@@ -345,7 +348,7 @@ func (c *conn) drain() (n int, empty bool) {
 		case errors.Is(err, unix.EMSGSIZE):
 			c.drops++
 		default:
-			c.Close()
+			c.failed(err)
 			return n, true
 		}
 		c.out.pop()
@@ -375,11 +378,11 @@ func (c *conn) markDirty() {
 
 // flush sends the wake-ups for events.
 func (c *conn) flush() {
-	if c.gone {
+	if c.gone || c.orphan {
 		return
 	}
 	if err := c.link.Flush(); err != nil {
-		c.Close()
+		c.failed(err)
 		return
 	}
 	c.updateEvents()
