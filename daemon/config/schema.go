@@ -233,6 +233,13 @@ var Schema = []Key{
 		With auto, bursts are sent with UDP segmentation offload, which saves CPU time, unless such sends are lost. Set
 		off if the log repeats "Disabling UDP segmentation offload"; see SEGMENTATION OFFLOAD AND PACING. It affects
 		only what this node sends, and may differ between nodes. Upstream ignores the key.`},
+	{Name: "totem.crash_notification", Type: str, Default: "auto",
+		Values:  []string{"auto", "on", "off"},
+		Refusal: "Invalid crash_notification value. Should be auto, on or off", Help: `
+		Whether the other nodes are notified at once if this daemon crashes, instead of waiting for token + consensus.
+		With auto, they are unless Pacemaker, sbd or dlm_controld runs on a member. With on, failover is faster there too,
+		but healthy hosts can be reset: a quick restart no longer preserves a quorum that needs this node, and a member
+		that is paused at that moment has only the consensus timeout. Upstream ignores the key.`},
 	{Name: "totem.knet_relay", Type: str, Default: "auto",
 		Values:  []string{"auto", "on", "off"},
 		Refusal: "Invalid knet_relay value. Should be auto, on or off", Help: `

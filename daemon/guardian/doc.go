@@ -14,6 +14,7 @@
 // When it stays silent:
 //
 //   - The daemon has left in order. It has taken its LEAVE back then.
+//   - totem.crash_notification is off, as it is by default beside Pacemaker, sbd and dlm_controld.
 //   - Another daemon of this node has started meanwhile. That one holds the lock of the pid file.
 //   - The guardian was killed together with the daemon, as by a SIGKILL for the whole cgroup. The others wait for the token then.
 //

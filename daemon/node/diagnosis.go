@@ -145,6 +145,7 @@ func (n *Node) configureDiagnosis(c *config.Config) {
 // inspect runs the checks that do not wait for an event.
 func (n *Node) inspect() {
 	n.configureRelay()
+	n.configureCrashNotification()
 	relayed := n.publishRelays()
 	r := n.diagnosis.recorder
 	if r == nil {

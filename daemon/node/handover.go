@@ -78,6 +78,7 @@ func (n *Node) Hand(s *handover.State) {
 	}
 	s.In("services", func(s *handover.State) { n.router.Hand(s, n.clients) })
 	n.configureRelay()
+	n.configureCrashNotification()
 	s.In("totem", n.driver.Hand)
 	s.In("stats", n.stats.Hand)
 	s.Value("delivered", &n.delivered)

@@ -352,6 +352,7 @@ func (n *Node) Start() error {
 	n.watch()
 	n.startDiagnosis()
 	n.configureRelay()
+	n.configureCrashNotification()
 	err := n.driver.Start()
 	if err == nil {
 		n.configureNozzle()

@@ -22,8 +22,7 @@ const (
 func (n *Node) configureRelay() {
 	if t, ok := n.transport.(*knet.Transport); ok {
 		mode, _ := n.db.GetString(keyRelayMode)
-		dlm := n.groups != nil && (n.groups.HasMembers(dlmGroup+"\x00") || n.groups.HasMembers(dlmGroup))
-		t.SetRelay(!n.env.CRules && (mode == "on" || mode != "off" && !dlm))
+		t.SetRelay(!n.env.CRules && (mode == "on" || mode != "off" && !n.hasGroup(dlmGroup)))
 	}
 }
 

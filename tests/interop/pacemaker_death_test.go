@@ -25,7 +25,10 @@ func TestPacemakerTakesOver(t *testing.T) {
 	harness.Admit(t)
 	for _, transport := range []string{netns.UDPU, netns.Knet} {
 		each(t, []mix{"ccg", "ggg"}, func(t *testing.T, m mix) {
-			p := pacemaker{netns.New(t, netns.Options{Nodes: 3, TokenMS: -1, Transport: transport, Daemons: m.daemons(t, 3)}), t, ""}
+			p := pacemaker{netns.New(t, netns.Options{
+				Nodes: 3, TokenMS: -1, Transport: transport, Daemons: m.daemons(t, 3),
+				Totem: []netns.KV{{Key: "crash_notification", Value: "on"}},
+			}), t, ""}
 			p.UpAndFormed(formTimeout)
 			for id := 1; id <= 3; id++ {
 				p.start(id)

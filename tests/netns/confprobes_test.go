@@ -56,6 +56,16 @@ func confTimerProbes() []confProbe {
 		{key: "totem.token_coefficient", on: confFixture{listed: 3}, value: "100",
 			see: func(l *confLab) string { return confFormat(confNumber(token(l)) - 3000) }},
 		{key: "totem.consensus", value: "5000", see: func(l *confLab) string { _, consensus := l.timeouts(); return consensus }},
+		{key: "totem.crash_notification", on: two, value: "off", timed: true, long: true, see: func(l *confLab) string {
+			peer := l.Node(2)
+			before := len(peer.ReadLog())
+			l.node.Kill()
+			peer.WaitLog("Members left: 1", before, patience)
+			timedOut := strings.Contains(peer.ReadLog()[before:], "token timed out")
+			l.node.Start()
+			l.WaitRing(patience)
+			return confChoose(timedOut, "off", "auto")
+		}},
 		{key: "totem.token_warning", on: two, value: "40", within: 2, timed: true, long: true, see: func(l *confLab) string {
 			return confFormat(confNumber(l.whilePeerPaused(`Token has not been received in (\d+) ms`)) / 30)
 		}},

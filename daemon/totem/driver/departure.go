@@ -16,6 +16,14 @@ func (d *Driver) SetDeparture(why wire.Departure) {
 	}
 }
 
+// SetCrashNotification sets whether the other nodes are notified if this process dies. It is on at first.
+func (d *Driver) SetCrashNotification(on bool) {
+	if d.will.off == on && !d.stopped {
+		d.will.off = !on
+		d.SetDeparture(d.departure)
+	}
+}
+
 // asStop adds the reason to a LEAVE.
 func (d *Driver) asStop(leave []byte) []byte {
 	if d.cfg.SRP.CRules || len(leave) < wire.JoinLen {
@@ -24,8 +32,11 @@ func (d *Driver) asStop(leave []byte) []byte {
 	return d.departureOr(wire.DepartureStopped).Append(leave)
 }
 
-// asFailure turns a LEAVE into the frame for the crash notifier; see [wire.Departure].
+// asFailure turns a LEAVE into the frame for the crash notifier; see [wire.Departure]. It is nil while that is off.
 func (d *Driver) asFailure(leave []byte) []byte {
+	if d.will.off {
+		return nil
+	}
 	var j wire.Join
 	if j.Parse(leave) != nil {
 		return leave

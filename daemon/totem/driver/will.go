@@ -13,6 +13,7 @@ type will struct {
 	ring    totem.RingID // in which the last one was made; the zero value if it was not an installed one
 	frame   []byte
 	scratch []byte
+	off     bool
 }
 
 // bequeath is called after each input. While a ring lasts, its lists stay as they are.

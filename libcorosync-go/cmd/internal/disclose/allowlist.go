@@ -35,7 +35,7 @@ var allowlist = []struct {
 		token token_(coefficient|warning|retransmit|retransmits_before_loss_const) hold join send_join consensus merge
 		silence_timeout quarantine (fail_recv|seqno_unchanged|miss_count)_const heartbeat_failures_allowed max_network_delay
 		window_size max_messages netmtu clear_node_high_bit block_unlisted_ips cancel_token_hold_on_retransmit udp_segmentation token_shortcuts
-		knet_(relay|pmtud_interval|mtu) knet_compression_(model|threshold|level) downcheck nodeid threads vsftype rrp_mode
+		knet_(relay|pmtud_interval|mtu) knet_compression_(model|threshold|level) crash_notification downcheck nodeid threads vsftype rrp_mode
 		rrp_(token_expired|problem_count|autorecovery_check)_timeout rrp_problem_count_(mcast_)?threshold`},
 	{word, `totem\.interface(\.\d+)?`, `bindnetaddr mcastaddr member\.(memberaddr|\d+)`},
 	{scalar, `totem\.interface(\.\d+)?`, `linknumber ringnumber broadcast mcastport ttl knet_(link_priority|pong_count|transport)
