@@ -59,6 +59,10 @@ func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
 	if m.detector.Isolated() {
 		return from == m.id
 	}
+	if m.backingOff() && !m.members.memb.has(from) {
+		return false
+	}
+	m.backoff.contact(from)
 	m.detector.Contacted(from)
 	return !m.detector.Refuses(from, on) && (m.members.proc.has(from) || !m.detector.Barred(m.now, from))
 }
@@ -106,7 +110,7 @@ func (m *Machine) scheduleHeartbeat() {
 
 func (m *Machine) heartbeatDue() {
 	m.followClique()
-	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.members.state == Operational && !m.detector.Isolated() {
+	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.members.state == Operational && !m.detector.Isolated() && !m.backingOff() {
 		m.members.consider(id)
 		m.enterGather(ReasonMergeOperational)
 		return

@@ -31,6 +31,7 @@ type Machine struct {
 	flow     flowState         `handover:",inline"`
 	detector detector.Detector `handover:",inline"`
 	slices   sliceState        `handover:"-"`
+	backoff  backoff           `handover:"-"`
 	forecast forecast          `handover:",inline"`
 
 	// A hand-over waits until the ring depends on neither.
@@ -146,6 +147,10 @@ func (m *Machine) emit(o Output) {
 		}
 		o.Kind, o.To = Unicast, m.id
 	}
+	if o.Kind == Multicast && m.backingOff() && !m.left {
+		m.emitToMembers(o)
+		return
+	}
 	m.outputs = append(m.outputs, o)
 }
 
@@ -161,8 +166,15 @@ func (m *Machine) ClearOutputs() {
 // InterfaceUp reports that the network can be used.
 func (m *Machine) InterfaceUp(now clock.Instant) { m.interfaceChange(now) }
 
-// InterfaceDown reports that only this node can be reached.
-func (m *Machine) InterfaceDown(now clock.Instant) { m.interfaceChange(now) }
+// InterfaceDown reports that only this node can be reached. A running ring is left to the token timeout, because the interface
+// may return in time.
+func (m *Machine) InterfaceDown(now clock.Instant) {
+	if !m.started {
+		m.interfaceChange(now)
+	} else if m.begin(now) {
+		m.end()
+	}
+}
 
 func (m *Machine) interfaceChange(now clock.Instant) {
 	if !m.begin(now) {

@@ -45,6 +45,7 @@ func (m *Machine) enterOperational() {
 	if len(joined)+len(left) > 0 {
 		m.detector.Changed(!m.members.leavers.hasAll(left))
 	}
+	m.backoff.installing(&m.cfg, m.now, &m.members, m.detector.Replies)
 	m.forecast.installed(m.members.newMemb)
 	m.order.installQueue()
 	m.recovery.end(m.members.ring)

@@ -20,6 +20,7 @@ var parts = [][]string{
 	{"recoveryState", "recoverySource"},
 	{"flowState", "flowControl", "pace", "drift", "tokenFirst", "milestone"},
 	{"sliceState", "partialFrame"},
+	{"backoff"},
 	{"capability"}, {"forecast"}, {"pauseDetector"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
 }
 

@@ -173,4 +173,5 @@ func (m *Machine) tellRemaining() {
 	if m.forecast.revise(&m.cfg, m.now, &m.members, m.detector.Suspicion.Lost()) {
 		m.emit(Output{Kind: Remaining, Nodes: m.forecast.remaining})
 	}
+	m.concede()
 }

@@ -1,0 +1,77 @@
+package srp
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// maxBackoff bounds the delay of a readmission.
+const maxBackoff = 4 * time.Second
+
+// backoff keeps a minority on its own ring for a while after it has failed to agree with nodes that it receives from. C nodes do
+// not follow the clique rule, so in a partial partition the next attempt would start at once, and last for the consensus timeout.
+// Pacemaker could then never record the loss of quorum, which is what makes sbd reset the node.
+type backoff struct {
+	contacted nodeSet // since the last ring was installed
+	until     clock.Instant
+	evictedAt clock.Instant // when this node learned that the majority has another ring
+}
+
+func (b *backoff) contact(from totem.NodeID) { b.contacted.add(from) }
+
+// installing takes the membership just before its new ring is installed. extended reports whether a node has the extensions.
+func (b *backoff) installing(c *Config, now clock.Instant, s *membership, extended func(totem.NodeID) bool) {
+	outside := func(id totem.NodeID) bool { return !s.newMemb.has(id) && !s.leavers.has(id) }
+	b.until, b.evictedAt = 0, 0
+	if c.uses(ruleDetector) && c.Quorum != nil && slices.ContainsFunc(b.contacted, outside) && s.lostNodes() &&
+		s.mixed(c.NodeID, extended) && !c.Quorum.Majority(s.newMemb) {
+		b.until = now.Add(min(c.Consensus, maxBackoff))
+	}
+	b.contacted = b.contacted[:0]
+}
+
+// lostNodes reports whether the new ring lacks a member of the last one, or a candidate.
+func (s *membership) lostNodes() bool { return len(s.failed) > 0 || !s.newMemb.hasAll(s.memb) }
+
+// mixed reports whether one of the nodes considered lacks the extensions.
+func (s *membership) mixed(self totem.NodeID, extended func(totem.NodeID) bool) bool {
+	upstream := func(id totem.NodeID) bool { return id != self && !s.leavers.has(id) && !extended(id) }
+	return slices.ContainsFunc(s.proc, upstream) || slices.ContainsFunc(s.memb, upstream)
+}
+
+// evictedFor returns the time since its first call after the last ring.
+func (b *backoff) evictedFor(now clock.Instant) time.Duration {
+	b.evictedAt = cmp.Or(b.evictedAt, now)
+	return now.Sub(b.evictedAt)
+}
+
+// concede makes an evicted node form a ring alone if no merge follows soon. A C node that is caught between both sides can
+// keep agreeing with it without ever committing, so that the consensus timeout does not end the attempt.
+func (m *Machine) concede() {
+	if m.members.state != Gather || !m.forecast.company && !m.members.failedToRecv ||
+		m.cfg.Quorum == nil || !m.members.mixed(m.id, m.detector.Replies) {
+		return
+	}
+	var gone, others nodeSet
+	others.setMinus(m.members.candidates(), nodeSet{m.id})
+	gone.setMinus(m.members.memb, m.forecast.remaining)
+	if len(others) > 0 && m.cfg.Quorum.Majority(gone) && m.backoff.evictedFor(m.now) >= m.cfg.Consensus/2 {
+		m.members.fail(others...)
+		m.enterGather(ReasonConsensusTimeout)
+	}
+}
+
+func (m *Machine) backingOff() bool { return m.now < m.backoff.until && m.members.state == Operational }
+
+// emitToMembers replaces a multicast during a back-off. Other nodes would start a merge, and wait for this one.
+func (m *Machine) emitToMembers(o Output) {
+	for _, id := range m.members.memb {
+		if id != m.id || o.Loop {
+			m.outputs = append(m.outputs, Output{Kind: Unicast, To: id, Loop: id == m.id, Frame: o.Frame, Again: o.Again})
+		}
+	}
+}
