@@ -245,7 +245,7 @@ func TestForceGatherAndInterfaces(t *testing.T) {
 		t.Errorf("no new ring: %s", w.states())
 	}
 	old = w.node(1).m.Ring()
-	w.node(3).m.InterfaceDown(w.now)
+	w.node(3).m.InterfaceUp(w.now)
 	w.node(3).execute()
 	w.runFor(100 * time.Millisecond)
 	if !w.formed() || w.node(1).m.Ring() == old {
