@@ -64,8 +64,8 @@ var srpMutants = []codeMutant{
 			"order.markRecovered(in.Seq) {\n		r.retrans.count--\n		if MUTANT && r.retrans.count > 0 {\n			r.retrans.count--\n		}\n"}}},
 
 	{name: "transitional configuration left out", file: fileOperational, seeds: 20, edits: []edit{
-		{"	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})\n",
-			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left}})\n	}\n"}}},
+		{"	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,\n\t\tAbsence: m.absence()}})\n",
+			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,\n\t\tAbsence: m.absence()}})\n	}\n"}}},
 	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, edits: []edit{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
 	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 300, slow: true, edits: []edit{

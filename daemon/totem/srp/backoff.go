@@ -9,14 +9,19 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-// maxBackoff bounds the delay of a readmission.
-const maxBackoff = 4 * time.Second
+const (
+	// maxBackoff bounds the delay of a readmission.
+	maxBackoff = 4 * time.Second
+	// backoffs is their number per eviction. Without a limit, several minorities could keep ignoring each other in turn.
+	backoffs = 3
+)
 
 // backoff keeps a minority on its own ring for a while after it has failed to agree with nodes that it receives from. C nodes do
 // not follow the clique rule, so in a partial partition the next attempt would start at once, and last for the consensus timeout.
 // Pacemaker could then never record the loss of quorum, which is what makes sbd reset the node.
 type backoff struct {
 	contacted nodeSet // since the last ring was installed
+	left      int
 	until     clock.Instant
 	evictedAt clock.Instant // when this node learned that the majority has another ring
 }
@@ -27,8 +32,12 @@ func (b *backoff) contact(from totem.NodeID) { b.contacted.add(from) }
 func (b *backoff) installing(c *Config, now clock.Instant, s *membership, extended func(totem.NodeID) bool) {
 	outside := func(id totem.NodeID) bool { return !s.newMemb.has(id) && !s.leavers.has(id) }
 	b.until, b.evictedAt = 0, 0
-	if c.uses(ruleDetector) && c.Quorum != nil && slices.ContainsFunc(b.contacted, outside) && s.lostNodes() &&
-		s.mixed(c.NodeID, extended) && !c.Quorum.Majority(s.newMemb) {
+	minority := c.uses(ruleDetector) && c.Quorum != nil && !c.Quorum.Majority(s.newMemb)
+	if minority && c.Quorum.Majority(s.memb) {
+		b.left = backoffs
+	}
+	if minority && b.left > 0 && slices.ContainsFunc(b.contacted, outside) && s.lostNodes() && s.mixed(c.NodeID, extended) {
+		b.left--
 		b.until = now.Add(min(c.Consensus, maxBackoff))
 	}
 	b.contacted = b.contacted[:0]
@@ -67,11 +76,5 @@ func (m *Machine) concede() {
 
 func (m *Machine) backingOff() bool { return m.now < m.backoff.until && m.members.state == Operational }
 
-// emitToMembers replaces a multicast during a back-off. Other nodes would start a merge, and wait for this one.
-func (m *Machine) emitToMembers(o Output) {
-	for _, id := range m.members.memb {
-		if id != m.id || o.Loop {
-			m.outputs = append(m.outputs, Output{Kind: Unicast, To: id, Loop: id == m.id, Frame: o.Frame, Again: o.Again})
-		}
-	}
-}
+// silent reports whether multicasts stay on this node. Other nodes would start a merge, and wait for this one.
+func (m *Machine) silent() bool { return m.backingOff() && len(m.members.memb) == 1 }

@@ -141,15 +141,11 @@ func (m *Machine) end() {
 // emit adds an output. A node in quarantine exchanges only probes with the others, because a C node would start a membership
 // change at any other frame.
 func (m *Machine) emit(o Output) {
-	if o.Kind == Multicast && m.detector.Isolated() && !m.left {
+	if o.Kind == Multicast && (m.detector.Isolated() || m.silent()) && !m.left {
 		if !o.Loop {
 			return
 		}
 		o.Kind, o.To = Unicast, m.id
-	}
-	if o.Kind == Multicast && m.backingOff() && !m.left {
-		m.emitToMembers(o)
-		return
 	}
 	m.outputs = append(m.outputs, o)
 }
