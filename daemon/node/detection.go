@@ -8,11 +8,14 @@ import (
 type quorumRules struct{ n *Node }
 
 func (q quorumRules) Majority(nodes []totem.NodeID) bool {
+	c := q.n.config
+	if 2*len(nodes) <= len(c.Nodes) {
+		return false
+	}
 	if q.n.votes != nil {
 		return q.n.votes.Majority(nodes)
 	}
-	c := q.n.config
-	return c.Quorum.Provider == "" && len(c.Nodes) > 0 && 2*len(nodes) > len(c.Nodes)
+	return c.Quorum.Provider == "" && len(c.Nodes) > 0
 }
 
 func (q quorumRules) Yields() bool {

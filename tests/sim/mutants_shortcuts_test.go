@@ -14,8 +14,8 @@ var shortcutMutants = []codeMutant{
 		{"	if a.After(r.latest) {\n", "	if MUTANT || a.After(r.latest) {\n"}}},
 	{name: "a lost grant is not repeated", file: fileRight, in: "totem/srp", by: "TestShortcutSearch", slow: true, edits: []edit{
 		{"		r.open[i].late = true\n", "		r.open[i].late = !MUTANT\n"}}},
-	{name: "an isolated sequencer continues", file: fileRight, in: "totem/srp", by: "TestIsolatedSequencerStops", edits: []edit{
-		{"now > r.terms.Until", "!MUTANT && now > r.terms.Until"}}},
+	{name: "a minority delivers without the token", file: fileSequenced, in: "totem/srp", by: "TestOnlyAMajorityDeliversWithoutTheToken", edits: []edit{
+		{"guarantee != totem.Safe {", "!MUTANT && guarantee != totem.Safe {"}}},
 	{name: "a late grant reorders messages", file: fileSequenced, in: "totem/srp", by: "TestShortcutSearch", slow: true, edits: []edit{
 		{"		if m.short.sender.Lowest().LTE(s) {\n", "		if MUTANT || m.short.sender.Lowest().LTE(s) {\n"}}},
 	{name: "a routing rotation confirms messages", file: fileShortcuts, in: "totem/srp", by: "TestRoutingConfirmsNothing", edits: []edit{

@@ -46,10 +46,11 @@ func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, compl
 	c.draining = c.draining && (c.relied || !complete(c.last))
 }
 
-// completeTo reports whether all messages up to last are here, and no empty one waits for a release that would deliver it.
+// completeTo reports whether all messages up to last are here, and no empty or sequenced one waits for a release that would
+// deliver it.
 func (o *ordering) completeTo(last seq.Num) bool {
 	for s := o.delivered.Next(); s.LTE(last); s = s.Next() {
-		if it := o.regular.get(s); it == nil || len(it.frame) == wire.McastHeaderLen {
+		if it := o.regular.get(s); it == nil || len(it.frame) == wire.McastHeaderLen || it.sequenced() {
 			return false
 		}
 	}

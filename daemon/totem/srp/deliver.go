@@ -119,7 +119,7 @@ func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
 	}
 }
 
-// deliver hands up everything before the first gap, or before the first safe message that a member may lack.
+// deliver hands up everything before the first gap, or before the first message that too few members are known to hold.
 func (m *Machine) deliver() { m.deliverTo(m.order.high, m.order.safe.all) }
 
 // deliverTo hands up the messages in order up to end. Safe messages qualify up to stable.
@@ -127,7 +127,11 @@ func (m *Machine) deliverTo(end, stable seq.Num) {
 	if !m.cfg.uses(ruleSafeDelivery) {
 		stable = end
 	}
-	m.order.deliverInOrder(end, stable, m.deliverItem)
+	confirmed := stable
+	if m.short != nil {
+		confirmed = m.acknowledge()
+	}
+	m.order.deliverInOrder(end, stable, confirmed, m.deliverItem)
 }
 
 func (m *Machine) deliverItem(it *item) {

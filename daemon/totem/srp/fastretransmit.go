@@ -54,12 +54,14 @@ func (m *Machine) fastRetransmit() {
 }
 
 // missVisits is the number of visits at which a message must be missing before it is requested, since the token may have
-// overtaken it.
-func (f *flowState) missVisits(c *Config, tokenFirst bool) uint32 {
+// overtaken it. One that a majority has confirmed is certainly lost.
+func (f *flowState) missVisits(c *Config, tokenFirst, confirmed bool) uint32 {
 	visits, rotation := uint32(c.MissCountConst), f.pace.base()
 	switch {
 	case !tokenFirst:
 		return visits
+	case visits == defaultMissCount && confirmed:
+		return 1
 	case visits == defaultMissCount && !f.loaded && rotation > 0:
 		return min(visits, 2+uint32(jitter/rotation))
 	}

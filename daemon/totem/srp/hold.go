@@ -69,7 +69,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		if m.receiveSlice(trailer, c.Foreign) || m.receiveInstalled(c.NodeID, trailer, c.Foreign) || m.receiveProbe(c.NodeID, trailer, c.Foreign) {
 			return
 		}
-		if m.receiveSequencing(c.NodeID, trailer, c.Foreign) || m.receiveRoundTrip(c.NodeID, trailer, c.Foreign) {
+		if m.receiveSequencing(c.NodeID, trailer, c.Foreign) || m.receiveReceipt(c.NodeID, trailer, c.Foreign) || m.receiveRoundTrip(c.NodeID, trailer, c.Foreign) {
 			return
 		}
 		if m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {

@@ -100,7 +100,22 @@ func (w *world) converse(client, server totem.NodeID, count int, pause time.Dura
 	return l
 }
 
-func TestConversationTakesFourHops(t *testing.T) {
+// toMajority is the round trip from a node to the nearest majority. Of three nodes, the sender and the receiver are one.
+func (p topology) toMajority(from totem.NodeID) time.Duration {
+	if p.nodes <= 3 {
+		return 0
+	}
+	var others []time.Duration
+	for id := range totem.NodeID(p.nodes) {
+		if id+1 != from {
+			others = append(others, 2*(p.distance(from, id+1)+hop))
+		}
+	}
+	slices.Sort(others)
+	return others[p.nodes/2-1]
+}
+
+func TestConversationTakesFourHopsAndTheReceipts(t *testing.T) {
 	const ms = time.Millisecond
 	for _, p := range []topology{uniform(3, ms), uniform(16, ms), sites("abababab", 5*ms), sites("aaaab", 20*ms), sites("abbbb", 20*ms), sites("aab", 5*ms)} {
 		for _, pause := range []time.Duration{0, 200 * ms, 3 * time.Second} {
@@ -108,8 +123,9 @@ func TestConversationTakesFourHops(t *testing.T) {
 				w := p.form(t)
 				w.transfer(totem.NodeID(p.nodes), 1) // makes another node the sequencer
 				for _, server := range []totem.NodeID{1, 2} {
-					w.converse(3, server, 14, pause) // three samples of the traffic
-					if got, want := w.converse(3, server, 20, pause).percentile(100), 4*(p.distance(3, server)+hop)+hop; got > want {
+					w.converse(3, server, 18, pause) // four samples of the traffic
+					want := 4*(p.distance(3, server)+hop) + hop + p.toMajority(3) + p.toMajority(server)
+					if got := w.converse(3, server, 20, pause).percentile(100); got > want {
 						t.Errorf("the slowest exchange with node %d takes %v, want %v", server, got, want)
 					}
 				}

@@ -142,12 +142,13 @@ func (o *ordering) updateTokenARU(t *wire.Token, previous seq.Num, self totem.No
 	}
 }
 
-// deliverInOrder delivers the messages up to end. It stops at a gap, and at a safe message after stable.
-func (o *ordering) deliverInOrder(end, stable seq.Num, deliver func(*item)) {
+// deliverInOrder delivers the messages up to end. It stops at a gap, at a safe message after stable, and at a sequenced one
+// after confirmed.
+func (o *ordering) deliverInOrder(end, stable, confirmed seq.Num, deliver func(*item)) {
 	for o.delivered != end {
 		next := o.delivered.Next()
 		it := o.regular.get(next)
-		if it == nil || stable.LT(next) && it.safe() {
+		if it == nil || stable.LT(next) && it.safe() || confirmed.LT(next) && it.sequenced() {
 			return
 		}
 		o.delivered = next
@@ -246,7 +247,7 @@ func (o *ordering) check(operational bool, assert assertion) {
 		return
 	}
 	waiting := o.regular.get(o.delivered.Next())
-	assert(o.delivered == o.aru || o.delivered.LT(o.aru) && waiting != nil && waiting.safe(),
+	assert(o.delivered == o.aru || o.delivered.LT(o.aru) && waiting != nil && (waiting.safe() || waiting.sequenced()),
 		"the last delivered message is not the last one received in order")
 	assert(!o.aru.LT(o.lastReleased), "released more than was received")
 	assert(o.regular.head == o.lastReleased.Next(), "the head of the queue is not behind the last released message")

@@ -17,16 +17,16 @@ func TestOrderingStopsAtGapsAndSafeMessages(t *testing.T) {
 	expect(t, "a duplicate is stored", receiveIn(o, Operational, mcastOf(2, 3)), false)
 	expect(t, "a number out of range is stored", receiveIn(o, Operational, mcastOf(2, queueSize+1)), false)
 	var got []uint32
-	o.deliverInOrder(o.high, o.high, collect(t, &got))
+	o.deliverInOrder(o.high, o.high, o.high, collect(t, &got))
 	expectList(t, "before the gap", got, 1)
 
 	safe := mcastOf(2, 2)
 	safe.Guarantee = totem.Safe
 	receiveIn(o, Operational, safe)
 	expect(t, "aru", o.aru, seq.New(3))
-	o.deliverInOrder(o.high, seq.New(1), collect(t, &got))
+	o.deliverInOrder(o.high, seq.New(1), o.high, collect(t, &got))
 	expectList(t, "unconfirmed", got, 1)
-	o.deliverInOrder(o.high, seq.New(2), collect(t, &got))
+	o.deliverInOrder(o.high, seq.New(2), o.high, collect(t, &got))
 	expectList(t, "confirmed", got, 1, 2, 3)
 	o.check(true, assertionOf(t))
 }
@@ -41,7 +41,7 @@ func TestOrderingDeliversBehindGapsOnlyFromSurvivors(t *testing.T) {
 
 func TestOrderingReleasesAfterTwoTokens(t *testing.T) {
 	o, token := orderingWith(1, 2, 3), wire.Token{Seq: seq.New(3), ARU: seq.New(2), ARUAddr: 3}
-	o.deliverInOrder(o.high, o.high, func(*item) {})
+	o.deliverInOrder(o.high, o.high, o.high, func(*item) {})
 	for _, want := range []seq.Num{seq.New(0), seq.New(2)} {
 		expect(t, "previous aru", o.accept(Operational, &token, false, 30), want)
 		expect(t, "released", o.lastReleased, want)
@@ -74,7 +74,7 @@ func TestOrderingRequestsAfterSomeVisits(t *testing.T) {
 		var partial sliceState
 		var got []uint64
 		for range want {
-			got = append(got, o.request(&Config{}, Operational, &token, new(flowState).missVisits(&Config{MissCountConst: 2}, tokenFirst), &partial))
+			got = append(got, o.request(&Config{}, Operational, &token, new(flowState).missVisits(&Config{MissCountConst: 2}, tokenFirst, false), &partial))
 		}
 		expectList(t, "new requests", got, want...)
 		expectList(t, "requests", token.RTR, wire.RTR{Ring: firstRing, Seq: seq.New(2)}, wire.RTR{Ring: firstRing, Seq: seq.New(4)})

@@ -12,7 +12,7 @@ import (
 
 // Quorum is what the failure detector needs to know of the quorum rules.
 type Quorum interface {
-	// Majority reports whether these nodes would have quorum, and no other set of nodes could.
+	// Majority reports whether these nodes would have quorum, and are more than half of both the nodes and their votes.
 	Majority(nodes []totem.NodeID) bool
 	// Yields reports whether this node gives up quorum at a [Remaining] that leaves a quorum to the other nodes.
 	Yields() bool

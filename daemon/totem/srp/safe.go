@@ -36,7 +36,7 @@ func (m *Machine) Delivered() seq.Num { return m.order.delivered }
 
 func (it *item) safe() bool { return wire.IsSafe(it.frame, it.foreign) }
 
-// Withholding reports whether a safe message waits for confirmation that all members have it.
+// Withholding reports whether a safe or sequenced message waits for confirmation that enough members have it.
 func (m *Machine) Withholding() bool {
 	return m.members.state == Operational && m.order.delivered != m.order.aru
 }

@@ -60,7 +60,7 @@ func (m *Machine) sendPending(again bool) {
 		return
 	case right.Sequencer() == m.id:
 		right.Close(m.lacks)
-		g, _ := right.Grant(m.now, request)
+		g, _ := right.Grant(request)
 		m.useGrant(g, m.cfg.betweenVisits())
 	default:
 		m.sendSequencing(right.Sequencer(), true, request)
@@ -97,6 +97,8 @@ func (m *Machine) useGrant(g wire.Grant, limit uint32) (used bool) {
 		}
 		if frame == nil {
 			frame = m.pool.get(wire.McastHeaderLen) // delivery would wait for this number forever
+		} else if guarantee != totem.Safe {
+			guarantee = wire.Sequenced
 		}
 		m.order.originateAt(Operational, m.members.ring, s, m.id, frame, guarantee)
 		m.order.received(Operational, s)
@@ -111,11 +113,17 @@ func (m *Machine) useGrant(g wire.Grant, limit uint32) (used bool) {
 // sendSequencing sends a request or a grant, with the latest appointment. If to is 0, all members get it.
 func (m *Machine) sendSequencing(to totem.NodeID, request bool, g wire.Grant) {
 	s := wire.Sequencing{Ring: m.members.ring, Request: request, Appointment: m.short.right.Appointment(), Grant: g}
-	from, kind := m.control.beginExtension(m.id), Unicast
-	if m.control = s.Append(m.control); to == 0 {
-		kind = Multicast
+	from := m.control.beginExtension(m.id)
+	m.control = s.Append(m.control)
+	m.emit(addressed(to, m.control.since(from)))
+}
+
+// addressed returns the output that sends a frame to one member, or to all if to is 0.
+func addressed(to totem.NodeID, frame []byte) Output {
+	if to == 0 {
+		return Output{Kind: Multicast, Frame: frame}
 	}
-	m.emit(Output{Kind: kind, To: to, Frame: m.control.since(from)})
+	return Output{Kind: Unicast, To: to, Frame: frame}
 }
 
 // receiveSequencing reports whether a trailer is a request or a grant.
@@ -146,7 +154,7 @@ func (m *Machine) receiveSequencing(from totem.NodeID, trailer []byte, foreign b
 func (m *Machine) serveRequest(in *wire.Sequencing) {
 	right := &m.short.right
 	right.Close(m.lacks)
-	switch g, moved := right.Grant(m.now, in.Grant); {
+	switch g, moved := right.Grant(in.Grant); {
 	case moved:
 		m.sendSequencing(0, false, g)
 	case g.Count > 0:

@@ -7,6 +7,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/internal/route"
 	"github.com/corosync-go/corosync/daemon/totem/internal/sequencer"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
@@ -19,6 +20,10 @@ type shortcuts struct {
 	traffic sequencer.Traffic
 	route   route.Route
 	capable bool // all members are
+
+	receipts     sequencer.Receipts
+	acknowledged seq.Num         // by this node
+	pair         [2]totem.NodeID // scratch space
 }
 
 // parseToken decodes a token and its trailer into m.in.
@@ -45,11 +50,17 @@ func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
 		if !m.cfg.Shortcuts || m.members.state != Operational || len(m.members.memb) < 2 {
 			return true, 0
 		}
-		m.short = &shortcuts{right: sequencer.NewRight(m.id, s), sender: sequencer.NewSender(t.Seq), route: route.New(m.id, m.members.memb)}
+		m.short = &shortcuts{
+			right: sequencer.NewRight(m.id, s), sender: sequencer.NewSender(t.Seq), route: route.New(m.id, m.members.memb),
+			receipts: sequencer.NewReceipts(m.order.delivered), acknowledged: m.order.delivered,
+		}
 	}
 	if m.routing() {
 		m.order.forgetRotation()
 		m.flow.forgetRotation()
+	}
+	if s.Accepting > 0 && s.Confirmed.LTE(t.Seq) {
+		m.short.receipts.Confirm(s.Confirmed)
 	}
 	s.Grants = slices.DeleteFunc(s.Grants, func(g wire.Grant) bool {
 		if g.Node == m.id {
@@ -82,28 +93,28 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (prob
 	if m.waitingTransAck || m.order.seqUnchanged > m.cfg.SeqnoUnchangedConst+1 {
 		short.traffic.Forget()
 	}
-	favourable := short.traffic.Favourable(rotation, &short.route) != m.cfg.buggify("sequencer misjudged")
+	favourable := short.traffic.Favourable(rotation, &short.route, m.majority) != m.cfg.buggify("sequencer misjudged")
 	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0
-	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer()
+	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer(m.members.memb)
 	terms := m.sequencerTerms(t)
-	terms.Wanted = unanimous(&s.Light, light, members) && short.capable && favourable
+	s.Confirmed = short.receipts.Confirmed()
+	s.Light = 0 // keeps members with release 0.4.0 from appointing a sequencer
+	terms.Wanted = unanimous(&s.Accepting, light, members) && short.capable && favourable
 	short.right.Close(m.lacks)
 	taken = short.right.Depart(t, s, terms, sent > 0)
 	m.capability.passed(t, s, members, m.order.completeTo)
 	return probe, taken
 }
 
-// allowsSequencer is false with limits that only the token can enforce.
-func (c *Config) allowsSequencer() bool {
-	return !c.ShortcutsOff && c.WindowSize >= MaxWindow && c.MaxMessages > 1
+// allowsSequencer is false with limits that only the token can enforce, and for two nodes, where receipts take as long as the
+// token. A minority delivers its unconfirmed messages when the ring ends, so it must be certain to lose quorum first.
+func (c *Config) allowsSequencer(members nodeSet) bool {
+	return !c.ShortcutsOff && c.WindowSize >= MaxWindow && c.MaxMessages > 1 && len(members) > 2 &&
+		(c.Quorum == nil || c.Quorum.Yields() && c.Quorum.Majority(members))
 }
 
 func (m *Machine) sequencerTerms(t *wire.Token) sequencer.Terms {
-	overdue := m.flow.tokenOverdue(m.members.state)
-	terms := sequencer.Terms{Last: t.Seq, Until: m.now.Add(overdue), Overdue: overdue}
-	if m.order.tokenHeld {
-		terms.Until = terms.Until.Add(m.cfg.Hold)
-	}
+	terms := sequencer.Terms{Last: t.Seq}
 	const numbers = 2 * MaxVisit // all that a client and its server may send
 	if !m.order.windowFull(t, numbers, MaxWindow) {
 		terms.Last = t.Seq.Add(numbers)

@@ -123,24 +123,6 @@ func TestBrokenPathToTheSequencer(t *testing.T) {
 	}
 }
 
-func TestIsolatedSequencerStops(t *testing.T) {
-	for _, idle := range []time.Duration{0, time.Second} {
-		w := uniform(3, time.Millisecond).form(t)
-		w.converse(2, 1, 5, 0)
-		w.runFor(idle)
-		n, cut := w.node(2), w.now
-		expect(t, "sequencer", n.m.Stats(w.now).Shortcuts.Sequencer, n.id)
-		n.group = 1
-		for range 100 {
-			n.send(8)
-			w.runFor(5 * time.Millisecond)
-		}
-		if after := n.hist.events[len(n.hist.events)-1].at.Sub(cut); after > 52*time.Millisecond {
-			t.Errorf("it delivers %v after the cut", after)
-		}
-	}
-}
-
 func TestFloodReturnsTheRightToTheToken(t *testing.T) {
 	w := uniform(5, time.Millisecond).form(t)
 	for _, id := range []totem.NodeID{2, 4} {

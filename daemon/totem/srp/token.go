@@ -66,7 +66,8 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	}
 	served := m.serveRequests(t, allowed)
 	allowed -= served
-	m.stats.RetransRequest += m.order.request(&m.cfg, m.members.state, t, m.flow.missVisits(&m.cfg, tokenFirst), &m.slices)
+	missVisits := m.flow.missVisits(&m.cfg, tokenFirst, m.short != nil && m.order.aru.LT(m.short.receipts.Confirmed()))
+	m.stats.RetransRequest += m.order.request(&m.cfg, m.members.state, t, missVisits, &m.slices)
 	if m.cfg.CancelTokenHoldOnRetransmit && (len(t.RTR) > 0 || served > 0) && m.order.endHold() {
 		forward = true
 	}

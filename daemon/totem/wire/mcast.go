@@ -12,7 +12,7 @@ import (
 //	21  i32      this_seqno    sender's own count; receivers ignore it
 //	25  ring id  ring_id       ring on which seq was assigned
 //	37  u32      node_id       always 0; ignored
-//	41  i32      guarantee     0 agreed, 1 safe; ignored by C receivers
+//	41  i32      guarantee     0 agreed, 1 safe, 2 sequenced; ignored by C receivers
 //	45           payload       a pg frame, or a whole MCAST frame of the old ring if encapsulated
 const McastHeaderLen = 45
 

@@ -1,6 +1,9 @@
 package wire
 
-import "github.com/corosync-go/corosync/daemon/totem"
+import (
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+)
 
 // Shortcuts is the trailer of a token that has the state of the sequencer and of the route. It follows the slice sets, if
 // there are any. Nodes without the extension drop it, and its absence stands for the zero value.
@@ -13,9 +16,11 @@ import "github.com/corosync-go/corosync/daemon/totem"
 //	29     u8       grants       at most MaxGrants
 //	30     12 each  the grants
 //	       64       visited      only with Routing
+//	       u32      accepting    absent from release 0.4.0
+//	       u32      confirmed    likewise
 type Shortcuts struct {
 	// Capable counts the consecutive visits to nodes that will understand this trailer at their next visit, and Light those
-	// to nodes that also accept a sequencer.
+	// to nodes that also accept the sequencer of release 0.4.0, which waits for no majority.
 	Capable, Light uint32
 	Appointment    Appointment
 	Route          RouteFlags
@@ -23,6 +28,10 @@ type Shortcuts struct {
 	Grants []Grant
 	// Visited has one bit for each member, in ascending order.
 	Visited [totem.MaxNodes / 8]byte
+	// Accepting counts the consecutive visits to nodes that accept a sequencer, and send a [Receipt] for its messages.
+	Accepting uint32
+	// Confirmed repeats the last receipt of a majority. It is valid if Accepting is not 0.
+	Confirmed seq.Num
 }
 
 // RouteFlags are what the members report to the representative during one rotation, and its decision.
@@ -53,7 +62,7 @@ func (s *Shortcuts) Append(dst []byte) []byte {
 	if s.Route&Routing != 0 {
 		dst = append(dst, s.Visited[:]...)
 	}
-	return dst
+	return appendWords(dst, s.Accepting, s.Confirmed.Uint32())
 }
 
 // Parse reads the trailer of token t, which was parsed from frame. The errors are ErrShort and ErrBounds.
@@ -74,7 +83,15 @@ func (s *Shortcuts) Parse(t *Token, frame []byte) error {
 	for b = b[shortcutsLen:]; n > 0; n, b = n-1, b[grantLen:] {
 		s.Grants = append(s.Grants, grant(b, t.Foreign))
 	}
-	if s.Route&Routing != 0 && copy(s.Visited[:], b) < len(s.Visited) {
+	if s.Route&Routing != 0 {
+		if copy(s.Visited[:], b) < len(s.Visited) {
+			return ErrShort
+		}
+		b = b[len(s.Visited):]
+	}
+	if len(b) >= 8 {
+		s.Accepting, s.Confirmed = u32(b, t.Foreign), num(b[4:], t.Foreign)
+	} else if len(b) > 0 {
 		return ErrShort
 	}
 	return nil

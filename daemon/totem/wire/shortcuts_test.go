@@ -13,8 +13,9 @@ import (
 var (
 	someAppointment = Appointment{seq.New(1), 2, 3, seq.New(4)}
 	someGrant       = Grant{5, seq.New(6), 7}
-	someShortcuts   = Shortcuts{8, 9, someAppointment, Routing | Outdated, []Grant{someGrant}, [64]byte{1, 63: 2}}
+	someShortcuts   = Shortcuts{8, 9, someAppointment, Routing | Outdated, []Grant{someGrant}, [64]byte{1, 63: 2}, 13, seq.New(15)}
 	someSequencing  = Sequencing{totem.RingID{Rep: 10, Seq: 11}, true, someAppointment, someGrant}
+	someReceipt     = Receipt{someSequencing.Ring, true, seq.New(14)}
 )
 
 // swapFields reverses the bytes of consecutive fields with the given sizes.
@@ -37,10 +38,12 @@ func parseShortcuts(frame []byte) (s Shortcuts, err error) {
 
 func TestShortcutTrailersInBothByteOrders(t *testing.T) {
 	token := Token{RTR: make([]RTR, 2)}
+	foreign := swapFields(someShortcuts.Append(nil), 4, 4, 4, 4, 4, 4, 4, 1, 1, 4, 4, 4)
+	swapFields(foreign[len(foreign)-8:], 4, 4)
 	for name, frame := range map[string][]byte{
 		"native":           someShortcuts.Append(token.Append(nil)),
 		"after slice sets": someShortcuts.Append(AppendSliceSets(token.Append(nil), []SliceSet{5, 6})),
-		"foreign":          append(token.AppendForeign(nil), swapFields(someShortcuts.Append(nil), 4, 4, 4, 4, 4, 4, 4, 1, 1, 4, 4, 4)...),
+		"foreign":          append(token.AppendForeign(nil), foreign...),
 	} {
 		if got, err := parseShortcuts(frame); err != nil || !reflect.DeepEqual(got, someShortcuts) {
 			t.Errorf("%s: %+v, %v", name, got, err)
@@ -48,6 +51,13 @@ func TestShortcutTrailersInBothByteOrders(t *testing.T) {
 		if _, err := parseShortcuts(frame[:len(frame)-1]); !errors.Is(err, ErrShort) {
 			t.Errorf("%s, truncated: %v", name, err)
 		}
+		if got, err := parseShortcuts(frame[:len(frame)-8]); err != nil || got.Accepting != 0 || got.Visited != someShortcuts.Visited {
+			t.Errorf("%s, from release 0.4.0: %+v, %v", name, got, err)
+		}
+	}
+	var r Receipt
+	if !r.Parse(swapFields(someReceipt.Append(nil), 4, 4, 8, 1, 4), true) || r != someReceipt {
+		t.Errorf("foreign receipt: %+v", r)
 	}
 	var s Sequencing
 	if !s.Parse(swapFields(someSequencing.Append(nil), 4, 4, 8, 1, 4, 4, 4, 4, 4, 4, 4), true) || s != someSequencing {
@@ -64,12 +74,15 @@ func FuzzShortcutTrailers(f *testing.F) {
 	f.Add(write(someShortcuts))
 	f.Add(someSequencing.Append(nil))
 	f.Add(new(RoundTrip).Append(nil))
+	f.Add(someReceipt.Append(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		b = slices.Clip(b)
 		roundTrip(t, b, false, func(b []byte, _ bool) (Shortcuts, bool) {
 			s, err := parseShortcuts(b)
 			return s, err == nil && s.Capable != 0
 		}, write)
+		roundTrip(t, b, false, func(b []byte, foreign bool) (*Receipt, bool) { r := new(Receipt); return r, r.Parse(b, foreign) },
+			func(r *Receipt) []byte { return r.Append(nil) })
 		roundTrip(t, b, false, func(b []byte, foreign bool) (*Sequencing, bool) { s := new(Sequencing); return s, s.Parse(b, foreign) },
 			func(s *Sequencing) []byte { return s.Append(nil) })
 		roundTrip(t, b, false, func(b []byte, foreign bool) (*RoundTrip, bool) { r := new(RoundTrip); return r, r.Parse(b, foreign) },

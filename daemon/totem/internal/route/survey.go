@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -33,6 +34,7 @@ type survey struct {
 	probed   int
 	waited   int
 	due      []totem.NodeID
+	nearest  []totem.NodeID
 }
 
 // RoundTrip returns the shortest round trip to a member since its distance last changed.
@@ -42,6 +44,15 @@ func (s *survey) RoundTrip(id totem.NodeID) (d time.Duration, known bool) {
 		return 0, false
 	}
 	return s.result[i], s.result[i] != 0
+}
+
+// Nearest returns the members that have a result, in its ascending order.
+func (s *survey) Nearest() []totem.NodeID { return s.nearest }
+
+func (s *survey) rank() {
+	roundTrip := func(id totem.NodeID) time.Duration { d, _ := s.RoundTrip(id); return d }
+	s.nearest = slices.DeleteFunc(append(s.nearest[:0], s.members...), func(id totem.NodeID) bool { return roundTrip(id) == 0 })
+	slices.SortStableFunc(s.nearest, func(a, b totem.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
 }
 
 // Replied takes the reply to a probe.
@@ -93,5 +104,6 @@ func (s *survey) step(now clock.Instant, light bool) (probe []totem.NodeID, chan
 		}
 	}
 	s.shortest, s.at, s.complete = nil, now, !slices.Contains(s.result, 0)
+	s.rank()
 	return nil, changed
 }

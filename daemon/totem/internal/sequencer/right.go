@@ -2,9 +2,7 @@ package sequencer
 
 import (
 	"slices"
-	"time"
 
-	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -36,9 +34,6 @@ type Terms struct {
 	Wanted bool
 	// Last is the highest number that may be assigned.
 	Last seq.Num
-	// Until is when the token is overdue. A message ends a token hold, after which that takes only Overdue.
-	Until   clock.Instant
-	Overdue time.Duration
 }
 
 // NewRight returns the view of node self at the first token that it gets.
@@ -110,16 +105,15 @@ func (r *Right) Close(lacks func(seq.Num) bool) {
 
 // Grant answers a request, which may be this node's own. Its Count is 0 if this node cannot assign a number now. moved is set
 // if the right goes with it.
-func (r *Right) Grant(now clock.Instant, request wire.Grant) (g wire.Grant, moved bool) {
+func (r *Right) Grant(request wire.Grant) (g wire.Grant, moved bool) {
 	for _, o := range r.open {
 		if o.Node == request.Node && request.First.LTE(o.last()) {
 			return o.Grant, false
 		}
 	}
-	if r.latest.Node != r.self || now > r.terms.Until || r.terms.Last.LTE(r.latest.Seq) {
+	if r.latest.Node != r.self || r.terms.Last.LTE(r.latest.Seq) {
 		return wire.Grant{}, false
 	}
-	r.terms.Until = min(r.terms.Until, now.Add(r.terms.Overdue))
 	g = wire.Grant{Node: request.Node, First: r.latest.Seq.Next(), Count: min(request.Count, r.terms.Last.Sub(r.latest.Seq))}
 	if len(r.open) > 0 {
 		g.Count = 1 // simultaneous bursts would overflow the queues in front of the receivers

@@ -2,6 +2,7 @@ package sequencer
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -13,7 +14,7 @@ const (
 	// sampleFrames is the least size of a sample, which ends at a token visit.
 	sampleFrames = 8
 	// goodSamples must follow a bad one, so that a borderline load stays with the token.
-	goodSamples = 2
+	goodSamples = 3
 	// nearPercent of a rotation excludes a sender at the far end of the ring, whose average wait would double.
 	nearPercent = 85
 )
@@ -44,13 +45,16 @@ func (t *Traffic) Forget() { *t = Traffic{senders: t.senders[:0]} }
 // Distances has the round trips from this node.
 type Distances interface {
 	RoundTrip(id totem.NodeID) (d time.Duration, known bool)
+	// Nearest returns the members whose round trip is known, this node first and the farthest last.
+	Nearest() []totem.NodeID
 }
 
 // Favourable is called at each token visit, with the time of a rotation without load.
-func (t *Traffic) Favourable(rotation time.Duration, distances Distances) bool {
-	if t.visits++; t.frames >= sampleFrames {
+func (t *Traffic) Favourable(rotation time.Duration, distances Distances, majority Majority) bool {
+	// Further frames cannot improve a sample that has several distant senders.
+	if t.visits++; t.frames >= sampleFrames || t.doubts == 0 && len(t.senders) > 2 && !t.near(rotation, distances, majority) {
 		doubts := goodSamples
-		if !t.confirming() && t.near(rotation, distances) {
+		if !t.confirming() && t.near(rotation, distances, majority) {
 			doubts = max(t.doubts-1, 0)
 		}
 		t.Forget()
@@ -62,8 +66,8 @@ func (t *Traffic) Favourable(rotation time.Duration, distances Distances) bool {
 // confirming reports whether so many clients wait for rotations that a request would only add to their latency.
 func (t *Traffic) confirming() bool { return t.frames > 0 && 4*t.confirmed >= t.frames }
 
-// near reports whether the round trips to the senders are short beside a rotation.
-func (t *Traffic) near(rotation time.Duration, distances Distances) bool {
+// near reports whether the round trips to the senders and to the nearest majority are short beside a rotation.
+func (t *Traffic) near(rotation time.Duration, distances Distances, majority Majority) bool {
 	var sum time.Duration
 	for _, id := range t.senders {
 		d, known := distances.RoundTrip(id)
@@ -71,7 +75,17 @@ func (t *Traffic) near(rotation time.Duration, distances Distances) bool {
 			return false
 		}
 	}
-	// A response just misses the token that came with its request, so two nodes that take turns gain at any distance.
-	takeTurns := len(t.senders) <= 2 && 2*t.frames <= 3*t.visits
-	return takeTurns || 100*sum <= nearPercent*rotation
+	nearest := distances.Nearest()
+	last := sort.Search(len(nearest), func(i int) bool { return majority(nearest[:i+1]) })
+	if last == len(nearest) {
+		return false
+	}
+	pair := len(t.senders) <= 2
+	if receipts, _ := distances.RoundTrip(nearest[last]); !pair || !majority(t.senders) {
+		sum += receipts
+	}
+	// A response just misses the token that came with its request, so two nodes that take turns need up to three rotations for
+	// an exchange.
+	takeTurns := pair && 2*t.frames <= 3*t.visits
+	return takeTurns && 2*sum <= 3*rotation || 100*sum <= nearPercent*rotation
 }

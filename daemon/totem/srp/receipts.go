@@ -1,0 +1,84 @@
+package srp
+
+import (
+	"cmp"
+
+	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+// This file withholds a message that was sent without the token until a majority holds it. All members acknowledge it to the
+// sequencer, which announces the result, and so does the token. Without receipts, the token confirms it like a safe message.
+
+func (it *item) sequenced() bool { return wire.IsSequenced(it.frame, it.foreign) }
+
+// majority counts the members if there are no quorum rules.
+func (m *Machine) majority(nodes []totem.NodeID) bool {
+	if m.cfg.Quorum == nil {
+		return 2*len(nodes) > len(m.members.memb)
+	}
+	return m.cfg.Quorum.Majority(nodes)
+}
+
+// confirmedOnArrival reports whether this node and the sender of a message are a majority.
+func (m *Machine) confirmedOnArrival(it *item) bool {
+	m.short.pair = [2]totem.NodeID{m.id, it.source}
+	return it.source != m.id && m.majority(m.short.pair[:])
+}
+
+// acknowledge sends a receipt for the sequenced messages that have arrived in order since its last call. It returns the
+// number up to which no message waits for a majority.
+func (m *Machine) acknowledge() seq.Num {
+	short, aru := m.short, m.order.aru
+	short.receipts.Confirm(m.order.safe.all)
+	var to totem.NodeID
+	for s := seq.Max(short.acknowledged, m.order.delivered).Next(); s.LTE(aru); s = s.Next() {
+		if it := m.order.message(Operational, s); it.sequenced() {
+			to = cmp.Or(short.right.Sequencer(), it.source)
+		}
+	}
+	if short.acknowledged = aru; to == m.id {
+		m.countReceipt(m.id, aru)
+	} else if to != 0 {
+		m.sendReceipt(to, aru)
+	}
+	confirmed := seq.Max(short.receipts.Confirmed(), m.order.delivered)
+	for ; confirmed.LT(aru); confirmed = confirmed.Next() {
+		if it := m.order.message(Operational, confirmed.Next()); it.sequenced() && !m.confirmedOnArrival(it) {
+			break
+		}
+	}
+	return confirmed
+}
+
+func (m *Machine) countReceipt(from totem.NodeID, s seq.Num) {
+	if r := &m.short.receipts; r.Add(from, s, m.majority) {
+		m.sendReceipt(0, r.Confirmed())
+	}
+}
+
+// sendReceipt sends this node's receipt to the sequencer or, if to is 0, that of a majority to all members.
+func (m *Machine) sendReceipt(to totem.NodeID, s seq.Num) {
+	r := wire.Receipt{Ring: m.members.ring, Majority: to == 0, Seq: s}
+	from := m.control.beginExtension(m.id)
+	m.control = r.Append(m.control)
+	m.emit(addressed(to, m.control.since(from)))
+}
+
+// receiveReceipt reports whether a trailer is a receipt.
+func (m *Machine) receiveReceipt(from totem.NodeID, trailer []byte, foreign bool) bool {
+	var r wire.Receipt
+	switch {
+	case !m.cfg.Shortcuts || !r.Parse(trailer, foreign):
+		return false
+	case m.short == nil || r.Ring != m.members.ring || !m.members.isFellow(m.id, from) || !m.order.inRange(Operational, r.Seq):
+		return true
+	case r.Majority:
+		m.short.receipts.Confirm(r.Seq)
+	default:
+		m.countReceipt(from, r.Seq)
+	}
+	m.deliver()
+	return true
+}
