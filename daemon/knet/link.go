@@ -120,6 +120,9 @@ func (h *Handle) check(l *link, now clock.Instant, retry bool) {
 		}
 		h.ended(l, why)
 	}
+	if l.live.Abandon(now) {
+		h.routes.stale = true
+	}
 	if l.live.Due(now) || retry && l.live.Lost() && l.live.HalfDue(now) {
 		h.ping(l, now, true)
 		l.live.Pinged(now)

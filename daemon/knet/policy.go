@@ -31,6 +31,19 @@ func (p Policy) choose(use []*link, host *host, turn int) []*link {
 	return p.among(use, host, turn, host.trust())
 }
 
+// carriers is choose, or else the links that have only just timed out.
+func (p Policy) carriers(use []*link, host *host, turn int) []*link {
+	if host.reachable() {
+		return p.choose(use, host, turn)
+	}
+	for _, l := range host.links {
+		if l != nil && l.live.LastResort() && l.local.socket != nil {
+			use = append(use, l)
+		}
+	}
+	return use
+}
+
 // preferred returns the links that carry messages while none is doubted. A doubt ends without notice, so a choice that is
 // stored or logged must not depend on it.
 func (p Policy) preferred(host *host) []*link {

@@ -241,6 +241,8 @@ func (h *Handle) data(lo *local, n *host, p []byte, from netip.Addr, next bool) 
 			// The peer is faster: for it the link is up. One answer shows that it can hear this node.
 			l.live.Force()
 			h.up(l)
+		case l.live.LastResort():
+			l.live.Prolong(h.in.now)
 		case n.via() != 0, n.closed != 0 && h.in.now.Sub(n.closed) < lastWords:
 		default:
 			return errUnreachable

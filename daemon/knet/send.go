@@ -71,7 +71,7 @@ func (h *Handle) update() {
 			h.relay.active = append(h.relay.active, n)
 			continue
 		}
-		r.links = h.set.Policy.choose(r.links, n, r.turn)
+		r.links = h.set.Policy.carriers(r.links, n, r.turn)
 	}
 	for _, l := range r.links {
 		r.size = min(r.size, l.mtu.Payload())

@@ -36,7 +36,7 @@ func TestRepeatedStallsNameTheNode(t *testing.T) {
 			(&incidentLab{t: t}).edit(c.Nodes, "name: n1\n", "name: n1\nquorum_votes: 3\n")
 			c.UpAndFormed(formTimeout)
 			for range 4 {
-				time.Sleep(4 * time.Second) // until the link is up again, or the stalls would merge
+				time.Sleep(2 * time.Second)
 				x.fault(c)
 			}
 			type finding struct {

@@ -33,6 +33,8 @@ type Link struct {
 	recheck bool          `handover:"-"` // see Refused
 	damping damping       `handover:"-"`
 	hurried bool          `handover:"-"`
+
+	resortUntil clock.Instant `handover:"-"` // see LastResort
 }
 
 // Upper limits of the ping interval of a link whose state is about to change. The configured interval grows with the token
@@ -141,7 +143,7 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 }
 
 // Force takes the link up without waiting for more answers: the peer uses it already.
-func (l *Link) Force() { l.up, l.once = true, true }
+func (l *Link) Force() { l.up, l.once, l.resortUntil = true, true, 0 }
 
 // timeout has room for the way there and back.
 func (l *Link) timeout() time.Duration { return l.timers.Timeout + 2*l.RoundTrip() }
@@ -161,7 +163,10 @@ func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
 		return false, 0
 	}
 	l.damping.timedOut(now, l.timers)
-	return l.Down(), silence
+	if down = l.Down(); down {
+		l.Prolong(now)
+	}
+	return down, silence
 }
 
 // Down ends the link for a reason that is known. It reports whether it was up.
