@@ -51,8 +51,8 @@ type QuorumRules struct {
 	// Nodes is how many nodes there are.
 	Nodes int
 	// Votes, by node ID - 1, replaces one vote for each node. DeviceVotes are those of a quorum device. Neither can be
-	// combined with the options of votequorum below.
-	Votes       []int
+	// combined with the options of votequorum below. The pointer keeps the rules comparable.
+	Votes       *[]int
 	DeviceVotes int
 	// Removed says that one of them may be missing in the configuration. When it comes back into that, others may lose their quorum.
 	// TwoNode holds while it is missing, also for a node that reads so while it is alone.
@@ -85,7 +85,7 @@ func (r *QuorumRules) weigh(nodes []uint32) (own, total int) {
 	for i := range r.Nodes {
 		votes := 1
 		if r.Votes != nil {
-			votes = r.Votes[i]
+			votes = (*r.Votes)[i]
 		}
 		if total += votes; slices.Contains(nodes, uint32(i+1)) {
 			own += votes

@@ -49,9 +49,13 @@ func (p *Plan) quorumConf(w io.Writer) {
 // rules is how votequorum is configured.
 func (p *Plan) rules() history.QuorumRules {
 	removes := p.Faults["remove node"] > 0
+	var votes *[]int
+	if p.Votes != nil {
+		votes = &p.Votes
+	}
 	return history.QuorumRules{
 		Nodes: p.Nodes, Removed: removes, WaitForAll: p.WaitForAll, TwoNode: p.TwoNode || removes && p.Nodes == 3,
-		Votes: p.Votes, DeviceVotes: p.DeviceVotes,
+		Votes: votes, DeviceVotes: p.DeviceVotes,
 		AllowDownscale: p.Expected > 0, Expected: p.Expected,
 		LastManStanding: time.Duration(p.LastManStandingMs) * time.Millisecond,
 		FastestClock:    slices.Max(p.Rates),
