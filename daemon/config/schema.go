@@ -172,9 +172,9 @@ var Schema = []Key{
 	{Name: "totem.quarantine", Type: str, Default: "on",
 		Values:  []string{"on", "off"},
 		Refusal: "Invalid quarantine value. Should be on or off", Help: `
-		With on, a node that keeps stalling delivery, through packet loss or repeated outages, is excluded until it has
-		responded reliably for a while, has restarted, or is needed for quorum. Set off on all nodes for tests that cut the
-		same node off repeatedly; that also ends a current quarantine. Upstream ignores the key.`},
+		With on, a node that holds up delivery for token + consensus, or three times in a row for longer than token, is
+		excluded until it has responded reliably for a while, has restarted, or is needed for quorum. With off, such a node
+		can stall the others without limit. Setting off on all nodes ends a current quarantine. Upstream ignores the key.`},
 	{Name: "totem.fail_recv_const", Type: u32, Default: "2500", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations for which a node may miss the same message before it logs "FAILED TO RECEIVE" and
 		leaves the ring. A lower value removes a node that receives the token but no messages sooner; a higher one
@@ -225,8 +225,9 @@ var Schema = []Key{
 		Values:  []string{"on", "off"},
 		Refusal: "Invalid token_shortcuts value. Should be on or off", Help: `
 		With on, senders under light load get their sequence numbers from a recent sender instead of waiting for the token,
-		and the token visits nearby nodes in a row. Both apply only while all members support them, and none has off. A
-		window_size below 1200 disables the first. Upstream ignores the key.`},
+		and the token visits nearby nodes in a row. Both apply only while all members support them, and none has off. The
+		first delivers a message once a majority holds it. It is not used with two members, a quorum device, a custom quorum
+		provider or a window_size below 1200. Upstream ignores the key.`},
 	{Name: "totem.udp_segmentation", Type: str, Default: "auto",
 		Values:  []string{"auto", "off"},
 		Refusal: "Invalid udp_segmentation value. Should be auto or off", Help: `

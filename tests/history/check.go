@@ -88,7 +88,7 @@ type Options struct {
 	// old one. Ring ids may then name two rings, and what compares processes by
 	// the id of a ring is not checked.
 	Forgetful bool
-	// Safe: safe messages were sent, not only by the observers. Any message behind one may then follow the transitional
+	// Safe: safe or sequenced messages were sent, not only by the observers. Any message behind one may then follow the transitional
 	// configuration.
 	Safe bool
 }

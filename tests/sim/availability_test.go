@@ -123,7 +123,7 @@ func TestAvailabilitySweep(t *testing.T) {
 // Of two nodes neither can be quarantined. Upstream's links are too slow to rejoin a node that is back for two seconds.
 func TestFlappingPeerOfTwo(t *testing.T) {
 	t.Parallel()
-	if _, a := available(t, fiveMinutes(1, 2, 200, fault.Fault{Kind: fault.Flap, Node: 2, Period: 8 * time.Second, Down: 6 * time.Second})); a.Stalled > 15*time.Second {
+	if _, a := available(t, fiveMinutes(1, 2, 200, fault.Fault{Kind: fault.Flap, Node: 2, Period: 10 * time.Second, Down: 8 * time.Second})); a.Stalled > 15*time.Second {
 		t.Error(a.Gaps)
 	}
 }

@@ -522,7 +522,7 @@ func (c *Cluster) states() string {
 func (c *Cluster) Judge() *Result {
 	// C's rules leave a message in two pieces when the ring changes in the middle of it.
 	opt := history.Options{Settled: c.served() && c.whole && !c.stormed, Forgetful: c.Plan.OldDisk, Whole: len(c.Plan.CRules) == 0}
-	opt.Safe = c.Plan.SafeEvery > 0
+	opt.Safe = c.Plan.SafeEvery > 0 || c.faults[sequencedFrames] > 0
 	if c.whole && !c.stormed {
 		c.judgeEnd()
 	}

@@ -317,6 +317,7 @@ func (w tap) Send(batch []transport.Packet) {
 			w.p.spy.count(k.Frame)
 		}
 		w.p.stored(k.Frame)
+		w.p.c.countSequenced(k.Frame)
 	}
 	if w.p.h.foreign {
 		for i := range batch {

@@ -28,10 +28,10 @@ func smallerThan(nodes int) func(history.Step) bool {
 	return func(s history.Step) bool { return s.Kind == history.LifeTransitional && len(s.Nodes) < nodes }
 }
 
-// flapTwice cuts the last node off twice, each time for less than the detection time, and returns it.
-func (c *Cluster) flapTwice() *host {
+// flap cuts the last node off three times, each longer than the token timeout and shorter than the detection time, and returns it.
+func (c *Cluster) flap() *host {
 	h := c.hosts[len(c.hosts)-1]
-	for _, up := range []time.Duration{15 * time.Second, 3 * time.Second} {
+	for _, up := range []time.Duration{15 * time.Second, 15 * time.Second, time.Second} {
 		c.cutAll(h, true, true, true)
 		c.run(6500 * time.Millisecond)
 		c.cutAll(h, true, true, false)
@@ -44,7 +44,7 @@ func TestQuarantine(t *testing.T) {
 	t.Parallel()
 	ends := map[string]func(*Cluster, *host) bool{
 		"probation": func(c *Cluster, _ *host) bool {
-			return !c.runUntil(10*time.Second, c.formed) && c.runUntil(15*time.Second, c.formed)
+			return !c.runUntil(2*time.Second, c.formed) && c.runUntil(4*time.Second, c.formed)
 		},
 		"live upgrade": func(c *Cluster, _ *host) bool {
 			for _, h := range c.hosts {
@@ -52,7 +52,7 @@ func TestQuarantine(t *testing.T) {
 					h.proc.replace(replacePatience)
 				}
 			}
-			return !c.runUntil(10*time.Second, c.formed) && c.runUntil(15*time.Second, c.formed)
+			return !c.runUntil(2*time.Second, c.formed) && c.runUntil(4*time.Second, c.formed)
 		},
 		"restart": func(c *Cluster, h *host) bool {
 			h.proc.kill("power cut")
@@ -73,7 +73,7 @@ func TestQuarantine(t *testing.T) {
 			t.Run(fmt.Sprint(name, "/C on ", cNodes), func(t *testing.T) {
 				scenario(t, onKnet(3, cNodes...), func(c *Cluster) {
 					from := c.micros(c.world.Now())
-					h := c.flapTwice()
+					h := c.flap()
 					if !c.quarantining() || len(c.hosts[0].proc.spy.nodes) != 2 {
 						t.Fatalf("no quarantine: %s", c.states())
 					}
@@ -103,7 +103,7 @@ func TestNoQuarantineOfANeededNode(t *testing.T) {
 		p := onKnet(2)
 		p.TwoNode = twoNode
 		scenario(t, p, func(c *Cluster) {
-			if c.flapTwice(); c.quarantining() || !c.formed() {
+			if c.flap(); c.quarantining() || !c.formed() {
 				t.Error(c.states())
 			}
 		})

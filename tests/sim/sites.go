@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/net/simnet"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // NewSitesPlan is a plan of one of the other modes, with the nodes spread over up to three sites. It leaves out what disables
@@ -21,6 +22,14 @@ func NewSitesPlan(seed uint64) Plan {
 	hop := time.Duration(slices.Min(p.TokenMs)) * time.Millisecond / time.Duration(p.Nodes)
 	p.Distance = min(between(r, time.Millisecond, 10*time.Millisecond), hop/16)
 	return p
+}
+
+const sequencedFrames = "frames that wait for a majority"
+
+func (c *Cluster) countSequenced(frame []byte) {
+	if in := new(wire.Mcast); in.Parse(frame) == nil && in.Guarantee == wire.Sequenced {
+		c.faults[sequencedFrames]++
+	}
 }
 
 func (p *Plan) distance(w simnet.Way) time.Duration {

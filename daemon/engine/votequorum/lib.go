@@ -293,6 +293,9 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	if e.us.flags != old {
 		e.sendNodeInfo(e.us)
 	}
+	if e.syncing && !m.CastVote { // failing merges can keep the synchronization from ending
+		e.weigh(e.around)
+	}
 	e.qdeviceTimer.start(e.api, e.qdeviceTimeout, e.qdeviceExpired)
 	e.waitForPoll = false
 	return cserr.OK

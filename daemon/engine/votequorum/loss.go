@@ -21,8 +21,12 @@ import (
 // defaultAgreement is how long newcomers that have not told their votes can uphold a decision, where the token timeout is unknown.
 const defaultAgreement = time.Second
 
-// Remaining takes word that the node has no ring, and that the next one will have no others than nodes.
+// Remaining takes word that the node has no ring, and that the next one will have no others than nodes. Without any, the node
+// withdraws in favour of a majority. It cannot wait for a quorum device to confirm that, which waits for the majority's new ring.
 func (e *Engine) Remaining(nodes []totem.NodeID) {
+	if len(nodes) == 0 {
+		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, false)
+	}
 	e.tellDue()
 	e.weigh(nodes)
 }

@@ -140,7 +140,8 @@ const (
 	ProcessorCount
 	// Notice: log Text, now that what was said before it has been done.
 	Notice
-	// Remaining: this node has no ring, and the next one will have no others than Nodes.
+	// Remaining: this node has no ring, and the next one will have no others than Nodes. It has none if this node
+	// withdraws in favour of a majority.
 	Remaining
 	// Direct: hand up Frame, what From has told this node outside of the order. Foreign says that it is in the other byte order.
 	Direct

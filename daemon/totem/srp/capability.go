@@ -46,11 +46,10 @@ func (c *capability) passed(t *wire.Token, s *wire.Shortcuts, members int, compl
 	c.draining = c.draining && (c.relied || !complete(c.last))
 }
 
-// completeTo reports whether all messages up to last are here, and no empty or sequenced one waits for a release that would
-// deliver it.
+// completeTo reports whether all messages up to last are here, and no empty one waits for a release that would deliver it.
 func (o *ordering) completeTo(last seq.Num) bool {
 	for s := o.delivered.Next(); s.LTE(last); s = s.Next() {
-		if it := o.regular.get(s); it == nil || len(it.frame) == wire.McastHeaderLen || it.sequenced() {
+		if it := o.regular.get(s); it == nil || len(it.frame) == wire.McastHeaderLen {
 			return false
 		}
 	}
@@ -66,5 +65,6 @@ func (m *Machine) SuspendShortcuts(now clock.Instant) bool {
 		m.cancelHold()
 		m.end()
 	}
-	return m.capability.released()
+	next := m.order.message(Operational, m.order.delivered.Next())
+	return m.capability.released() && (!m.Withholding() || !next.sequenced()) // release 0.4.0 would refuse that state
 }

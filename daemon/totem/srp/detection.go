@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -28,13 +29,17 @@ func (m *Machine) configureDetector() {
 
 // lastRing is the ring that this node is on, or was on last.
 func (m *Machine) lastRing() detector.Ring {
-	switch {
-	case m.members.state == Operational:
+	if m.members.state == Operational {
 		return detector.Ring{ID: m.members.ring, Members: m.members.memb}
-	case m.recovery.oldSaved:
-		return detector.Ring{ID: m.recovery.oldRing, Failed: m.members.failed}
 	}
-	return detector.Ring{ID: m.members.ring, Failed: m.members.failed}
+	ring := detector.Ring{ID: m.members.ring, Failed: m.members.failed}
+	if m.recovery.oldSaved {
+		ring.ID = m.recovery.oldRing
+	}
+	if m.now.Sub(m.forecast.lostSince) < min(cmp.Or(m.detector.Terms().Applied, m.cfg.Consensus), m.cfg.Consensus) {
+		ring.Protected = m.members.memb
+	}
+	return ring
 }
 
 // hear takes a JOIN, MERGE_DETECT or heartbeat.

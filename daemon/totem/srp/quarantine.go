@@ -42,7 +42,8 @@ func (m *Machine) probeRound() {
 			continue
 		}
 		m.emit(Output{Kind: Echo, To: id, N: int(round), On: advice.Large})
-		if m.evicting(id) {
+		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
+		if m.evicting(id) && !m.order.aru.LT(m.order.lastSeq) {
 			m.dismiss(id)
 		}
 	}
@@ -51,7 +52,7 @@ func (m *Machine) probeRound() {
 // sendProbe pads the trailer to size bytes.
 func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags, size int) {
 	h := m.detector.Report(m.now, to, round)
-	if h.Flags |= flags; m.detector.Isolated() && m.members.state == Operational && !m.waitingTransAck {
+	if h.Flags |= flags; m.detector.Isolated() && m.members.state == Operational {
 		h.Flags |= wire.HealthIsolated
 	}
 	from := m.control.beginExtension(m.id)
@@ -68,6 +69,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	}
 	m.detector.Probed(m.now, from, m.members.memb.has(from), &h)
 	if m.detector.Isolated() && m.members.withdraw(m.id) {
+		m.emit(Output{Kind: Remaining})
 		m.enterGather(ReasonConsensusTimeout)
 	}
 	if h.Flags.Has(wire.HealthIsolated) {

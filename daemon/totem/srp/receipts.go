@@ -8,7 +8,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// This file withholds a message that was sent without the token until a majority holds it. All members acknowledge it to the
+// This file withholds a message with the guarantee wire.Sequenced until a majority holds it. All members acknowledge it to the
 // sequencer, which announces the result, and so does the token. Without receipts, the token confirms it like a safe message.
 
 func (it *item) sequenced() bool { return wire.IsSequenced(it.frame, it.foreign) }

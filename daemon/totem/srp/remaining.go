@@ -171,7 +171,11 @@ func (m *Machine) tellRemaining() {
 		return
 	}
 	if m.forecast.revise(&m.cfg, m.now, &m.members, m.detector.Suspicion.Lost()) {
-		m.emit(Output{Kind: Remaining, Nodes: m.forecast.remaining})
+		nodes := m.forecast.remaining
+		if len(nodes) == 1 && m.detector.Accused(m.now) {
+			nodes = nil
+		}
+		m.emit(Output{Kind: Remaining, Nodes: nodes})
 	}
 	m.concede()
 }

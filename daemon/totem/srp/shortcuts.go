@@ -22,6 +22,7 @@ type shortcuts struct {
 	capable bool // all members are
 
 	receipts     sequencer.Receipts
+	outstanding  sequencer.Outstanding
 	acknowledged seq.Num         // by this node
 	pair         [2]totem.NodeID // scratch space
 }
@@ -53,6 +54,7 @@ func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
 		m.short = &shortcuts{
 			right: sequencer.NewRight(m.id, s), sender: sequencer.NewSender(t.Seq), route: route.New(m.id, m.members.memb),
 			receipts: sequencer.NewReceipts(m.order.delivered), acknowledged: m.order.delivered,
+			outstanding: sequencer.NewOutstanding(m.order.safe.all),
 		}
 	}
 	if m.routing() {

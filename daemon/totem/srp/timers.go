@@ -136,7 +136,8 @@ func (m *Machine) expire(which timer) {
 			m.sendJoin()
 		}
 	case timerConsensus:
-		if m.members.state == Gather {
+		// The clique rule knows better which nodes must go. If it applies now, it restarts this timer.
+		if m.followClique(); m.members.state == Gather && !m.timers.running(timerConsensus) {
 			m.consensusExpired()
 		}
 	case timerMerge:

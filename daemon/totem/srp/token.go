@@ -74,10 +74,10 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if m.order.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
 		allowed = 0
 	}
-	sent := early
-	if mayAssign {
-		sent += m.sendNew(t, allowed)
+	if !mayAssign {
+		allowed = 0
 	}
+	sent := early + m.sendNew(t, allowed, first)
 	m.flow.endVisit(t, served+sent)
 	m.order.updateTokenARU(t, previousARU, m.id)
 	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
@@ -170,12 +170,14 @@ func (m *Machine) backlog() uint32 {
 }
 
 // sendNew multicasts up to allowed new messages and returns how many. In RECOVERY these are messages of the old ring.
-func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
+func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32 {
 	state := m.members.state
 	if state == Recovery {
 		m.startRetransmit()
 	}
-	sent := uint32(0)
+	sent, last := uint32(0), m.order.safe.all
+	// What this node delivers alone is lost if it is evicted, which a stall or its own lost messages may lead to.
+	atRisk := m.short != nil && !m.waitingTransAck && (m.short.outstanding.Overdue(t.ARU) || m.detector.Probing())
 	for sent < allowed && m.order.inRange(state, t.Seq.Next()) && !m.cfg.congestion().Full() {
 		var frame []byte
 		var guarantee totem.Guarantee
@@ -187,9 +189,15 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32) uint32 {
 		if frame == nil {
 			break
 		}
+		if atRisk && guarantee != totem.Safe {
+			guarantee = wire.Sequenced
+		}
 		m.order.originate(state, t, m.id, frame, guarantee)
 		m.multicastNew(t.Seq, frame, guarantee)
-		sent++
+		sent, last = sent+1, t.Seq
+	}
+	if m.short != nil {
+		m.short.outstanding.Depart(last, tokenFirst)
 	}
 	m.order.updateARU(state)
 	return sent

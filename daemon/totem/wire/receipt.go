@@ -5,7 +5,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 )
 
-// Sequenced is the guarantee of an agreed message that was sent without the token. It is delivered once a majority holds it.
+// Sequenced is the guarantee of an agreed message that is delivered once a majority holds it. It was sent without the
+// token, or by a node that may be about to be evicted.
 const Sequenced totem.Guarantee = 2
 
 // IsSequenced reports whether a MCAST frame that has been parsed before has the guarantee [Sequenced].

@@ -27,6 +27,12 @@ func linkRecovery(s faults.Scenario) time.Duration {
 	return s.TokenTimeout()
 }
 
+// hardlyWorks reports whether a periodic fault leaves only a few rotations between its outages. If writes then wait for D, the
+// rule for long stalls overrides the one for short outages.
+func hardlyWorks(s faults.Scenario) bool {
+	return len(s.Disturbances(300*time.Millisecond)) < len(s.Disturbances(0))
+}
+
 // slowChange is what a distant node, which stays a member, adds to a membership change.
 func slowChange(s faults.Scenario) time.Duration {
 	const rotations = 30
@@ -34,12 +40,30 @@ func slowChange(s faults.Scenario) time.Duration {
 	return rotations * roundTrip(s)
 }
 
+// withdrawal is the time to tell a node of its eviction, and to get its confirmation, over a path that drops packets.
+func withdrawal(s faults.Scenario) time.Duration {
+	if s.Has(fault.Loss) || s.Has(fault.Narrow) {
+		return 2 * time.Second
+	}
+	return 0
+}
+
+// keepsItsWrites reports whether the messages of a C node may not arrive. Its eviction would lose those that it has committed.
+func keepsItsWrites(s faults.Scenario) bool {
+	return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool {
+		return f.Kind.Shapes() && f.Direction != fault.Inbound && slices.Contains(s.CNodes, f.Node)
+	})
+}
+
 // LongestStall limits one stall of a healthy majority. Faulty nodes may be found one after the other. A C node keeps
-// quorum for D after its last token, which may reach it late in a stall. A quorum device waits for a stopped daemon.
+// quorum for D after its last token, which may reach it late in a stall. A quorum device waits until the evicted
+// node has a ring of its own, or for a stopped daemon.
 func LongestStall(s faults.Scenario) time.Duration {
-	limit := time.Duration(len(s.Faulty()))*(s.StallLimit()+slowChange(s)) + time.Duration(len(s.CNodes))*s.FailureTimeout()
-	if s.Device != "" && (s.Has(fault.Pause) || s.Has(fault.HungDisk) && len(s.CNodes) > 0) {
+	limit := time.Duration(len(s.Faulty()))*(s.StallLimit()+slowChange(s)+withdrawal(s)) + time.Duration(len(s.CNodes))*s.FailureTimeout()
+	if s.Device != "" && (s.Has(fault.Pause) || s.Has(fault.SlowCPU) || s.Has(fault.HungDisk) && len(s.CNodes) > 0) {
 		limit += faults.DeviceTimeout
+	} else if s.Device != "" {
+		limit += s.TokenTimeout()
 	}
 	return limit
 }

@@ -48,7 +48,7 @@ func (c *checker) since(at time.Duration) time.Duration {
 
 // commits permits a minority to commit only what it has sent with the token, as plain Totem does.
 func (c *checker) commits() {
-	if c.score.Lost == 0 {
+	if c.score.Lost == 0 || impostor(c.s) { // the clone may complete the majority
 		return
 	}
 	receivers := map[clients.Write][]int{}
@@ -70,8 +70,12 @@ func (c *checker) commits() {
 	}
 }
 
-// owners exempts C nodes, which keep their quorum for as long as their membership changes fail.
+// owners exempts C nodes, which keep their quorum for as long as their membership changes fail. A clone with most of the
+// votes has quorum by itself.
 func (c *checker) owners() {
+	if impostor(c.s) && c.s.HaveMostVotes(c.s.Faulty()) {
+		return
+	}
 	if owners := c.score.Owners &^ clients.SetOf(c.s.CNodes...); owners != 0 {
 		c.fail("two-owners", "nodes %v remain owners after a takeover", owners)
 	}

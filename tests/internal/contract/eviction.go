@@ -45,8 +45,8 @@ func EarliestEviction(s faults.Scenario) time.Duration {
 
 // earlyEviction demands that both the scenario and the traces justify the first loss of a member or of quorum.
 func (c *checker) earlyEviction() {
-	if impostor(c.s) && len(c.s.CNodes) > 0 {
-		return // a C node believes the clone at once
+	if impostor(c.s) {
+		return // once the clone has the address, the node has restarted as far as its peers can tell
 	}
 	first, what := Never, ""
 	for i, trace := range c.run.Traces {
@@ -57,7 +57,7 @@ func (c *checker) earlyEviction() {
 		}
 	}
 	switch earliest := EarliestEviction(c.s); {
-	case first == Never:
+	case first == Never, hardlyWorks(c.s) && c.longestWait(first) >= c.s.FailureTimeout():
 	case earliest == Never:
 		c.fail("forbidden-eviction", "%s at %v", what, c.since(first))
 	case c.since(first) < earliest:
@@ -109,6 +109,9 @@ func (c *checker) healthyNodes() {
 
 // stalls demands the evictions that end long or repeated stalls.
 func (c *checker) stalls() {
+	if keepsItsWrites(c.s) {
+		return
+	}
 	if limit := LongestStall(c.s); c.score.Longest > limit {
 		c.fail("long-stall", "a healthy node waits for more than %v", limit)
 	}

@@ -24,7 +24,8 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 }
 
 // Update recomputes the clique. Because the reports of one fault arrive one by one, an exclusion takes effect only after
-// it has been unchanged for a merge interval. Its end takes effect at once.
+// it has been unchanged for a merge interval. That of a protected member waits until the partition has outlasted the timeouts.
+// Its end takes effect at once.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
 	if d.lossyEverywhere() || needless(&a, ring.Failed) || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
@@ -33,7 +34,10 @@ func (d *Detector) Update(now clock.Instant, ring Ring) {
 	if !slices.Equal(a.Shut, d.proposed) {
 		d.proposed, d.proposedAt = a.Shut, now
 	}
-	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge {
+	protected := func(id totem.NodeID) bool {
+		return slices.Contains(ring.Protected, id) && !slices.Contains(ring.Failed, id)
+	}
+	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge && !slices.ContainsFunc(a.Shut, protected) {
 		d.verdict = a
 	}
 }

@@ -34,6 +34,8 @@ type Ring struct {
 	Members []totem.NodeID
 	// Failed has the nodes that the owner has since left out of the next ring.
 	Failed []totem.NodeID
+	// Protected has its members until the configured timeouts allow an eviction.
+	Protected []totem.NodeID
 }
 
 func (r Ring) has(id totem.NodeID) bool { return slices.Contains(r.Members, id) }
@@ -128,7 +130,7 @@ func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) 
 	for _, id := range members {
 		d.matrix.Know(id)
 	}
-	d.countAttempts(now, members, failed)
+	d.countEvictions(now, members, failed)
 	d.quarantine.installed(now, members, failed)
 	d.Suspicion.installed()
 }

@@ -5,7 +5,7 @@
 //	Which nodes are dead?                       [Suspicion]       heartbeats and the suspicions of other members
 //	Which live nodes cannot share our ring?     the clique rule   the connectivity matrix of package earshot
 //	Which node stalls delivery?                 [Detector.Round]  probes, and the reports of a quorum
-//	May an excluded node interrupt it again?    the quarantine    what the node has cost, and how it responds
+//	May an excluded node interrupt it again?    the quarantine    its recent failures, and how it responds
 //
 // Wrong advice costs availability, but never safety: Totem agrees on every membership before it is used.
 //

@@ -55,10 +55,6 @@ func (p *path) worseThan(misses, margin int) bool { return p.misses() >= 2*misse
 // latest is the mask of the last n rounds.
 func latest(n int) uint64 { return 1<<max(n, 0) - 1 }
 
-// intermittent reports whether the node has replied and then missed a probe in the last n rounds, unlike one that is paused
-// or cut off.
-func (p *path) intermittent(n int) bool { return p.missed&latest(bits.Len64(p.alive&latest(n))-1) != 0 }
-
 // paths measures the round trips to the nodes that are being probed.
 type paths struct {
 	all    []*path // by ID
@@ -117,6 +113,18 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 	if took > p.shortest+chargeAfter {
 		p.stalled |= probe
 	}
+}
+
+// failsAfter reports whether a node has missed a probe that was sent after an instant. Only that shows that its fault has
+// outlasted the instant, because a stall continues until the ring has recovered.
+func (t *paths) failsAfter(now clock.Instant, p *path, at clock.Instant) bool {
+	for ago := range uint8(Rounds) {
+		sent := t.sentAt[(t.round-ago)%Rounds]
+		if (p.sent&^p.answered|p.missed)>>ago&1 != 0 && sent >= at && now.Sub(sent) >= p.shortest+grace/2 {
+			return true
+		}
+	}
+	return false
 }
 
 // countQueued counts delayed probes as missed, for this round. An overloaded link drops the bursts of the ring, but few probes.

@@ -8,28 +8,35 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-// forgiveness is the inverse of the share of time for which a node may stall the ring in the long run.
-const forgiveness = 20
+// An eviction is a power cycle, so the configured timeouts decide it. A failure is a stall that outlasts the token timeout, and
+// shorter ones never count.
+const (
+	// toleratedFailures of a series cause no quarantine, and toleratedEvictions only a short one.
+	toleratedFailures, toleratedEvictions = 2, 2
+	// shortProbation is far below the timeout of any watchdog that would have survived the eviction itself.
+	shortProbation = 4 * time.Second
+)
 
-// decay returns how much of some stalled time still counts later.
-func decay(stalled, elapsed time.Duration) time.Duration { return max(stalled-elapsed/forgiveness, 0) }
-
-// budget is the debt that leads to a quarantine. One failure stays within it.
-func (c *Config) budget() time.Duration { return max(c.detection()+grace, 10*time.Second) }
+// seriesGap is how long a node must work after its return to end a series of failures. Then it stalls the ring for a fifth
+// of the time at most.
+func (c *Config) seriesGap() time.Duration { return 4 * c.detection() }
 
 // longestProbation keeps a node that passes each probation and then fails from stalling the ring for a tenth of the time.
 func (c *Config) longestProbation() time.Duration { return 12 * c.detection() }
 
-// record is the account of a node that has stalled delivery.
+// record is the history of a node that has stalled delivery.
 type record struct {
 	id totem.NodeID `handover:"id"`
-	// debt is the stalled time that had not been forgiven at chargedAt.
-	debt      time.Duration `handover:"debt"`
+	// The node was first blamed at openedAt. For the last stall, it was blamed from blamedAt to chargedAt.
+	openedAt  clock.Instant `handover:"openedAt"`
+	blamedAt  clock.Instant `handover:"blamedAt"`
 	chargedAt clock.Instant `handover:"chargedAt"`
-	// openedAt is the first charge, and blamedAt the first for the last stall. lasted is the time between the last two stalls.
-	openedAt clock.Instant `handover:"openedAt"`
-	blamedAt clock.Instant `handover:"blamedAt"`
-	lasted   time.Duration `handover:"lasted"`
+
+	// The series of failures has lasted from failingSince to failingUntil: the end of the last one, or the node's return.
+	failures     int           `handover:"failures,optional"`
+	evictions    int           `handover:"evictions,optional"`
+	failingSince clock.Instant `handover:"failingSince,optional"`
+	failingUntil clock.Instant `handover:"failingUntil,optional"`
 	// attempts counts the merges with the node that have failed since it was last a member.
 	attempts int `handover:"attempts"`
 
@@ -37,21 +44,29 @@ type record struct {
 	probation time.Duration `handover:"probation"`
 	until     clock.Instant `handover:"until"`
 	seenAt    clock.Instant `handover:"seenAt"` // the last reply during it
+
+	// A rollback to release 0.4.0 requires these.
+	Debt   time.Duration `handover:"debt"`
+	Lasted time.Duration `handover:"lasted"`
 }
 
-func (r *record) debtAt(now clock.Instant) time.Duration {
-	return decay(r.debt, now.Sub(r.chargedAt))
-}
-
-// charge adds time of the stall that began at from.
-func (r *record) charge(now, from clock.Instant, lost time.Duration) {
-	switch {
-	case r.debtAt(now) == 0 && r.until == 0:
-		*r = record{id: r.id, openedAt: now, blamedAt: now}
-	case from >= r.chargedAt:
-		r.blamedAt, r.lasted = now, from.Sub(r.chargedAt)
+// blame is called throughout the stall that began at from.
+func (r *record) blame(now, from clock.Instant) {
+	if from >= r.chargedAt {
+		r.blamedAt = now
 	}
-	r.debt, r.chargedAt = r.debtAt(now)+lost, now
+	r.chargedAt = now
+}
+
+// countFailure is called throughout the failure that began at from.
+func (r *record) countFailure(c *Config, now, from clock.Instant) {
+	switch {
+	case r.failures == 0 || from.Sub(r.failingUntil) > c.seriesGap():
+		r.failures, r.evictions, r.failingSince = 1, 0, from
+	case r.blamedAt > r.failingUntil:
+		r.failures++
+	}
+	r.failingUntil = now
 }
 
 func (h *quarantine) find(id totem.NodeID) *record {
@@ -61,9 +76,9 @@ func (h *quarantine) find(id totem.NodeID) *record {
 	return nil
 }
 
-func (h *quarantine) record(id totem.NodeID) *record {
+func (h *quarantine) record(now clock.Instant, id totem.NodeID) *record {
 	if h.find(id) == nil {
-		h.records = append(h.records, record{id: id})
+		h.records = append(h.records, record{id: id, openedAt: now})
 	}
 	return h.find(id)
 }
@@ -100,7 +115,7 @@ func (d *Detector) dispensable(candidates, nodes []totem.NodeID) bool {
 	}))
 }
 
-// impose starts a probation. It outlasts the time for which the node has worked between its failures.
+// impose starts a probation. From the third eviction of a series on, its length doubles each time.
 func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeID) {
 	if r.until != 0 || !d.dispensable(candidates, append(d.quarantine.onProbation(), r.id)) {
 		return
@@ -110,23 +125,29 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	if !d.Replies(r.id) && slices.ContainsFunc(candidates, other) {
 		return
 	}
-	r.probation = min(max(2*r.probation, r.lasted*5/4, d.cfg.detection()), d.cfg.longestProbation())
+	if r.evictions < toleratedEvictions {
+		r.probation = min(shortProbation, d.cfg.detection())
+	} else {
+		r.probation = min(d.cfg.detection()<<min(r.evictions-toleratedEvictions, 4), d.cfg.longestProbation())
+	}
 	r.until, r.seenAt = now.Add(r.probation), now
 	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery. It is readmitted after responding reliably for %d ms, "+
 		"or when it restarts.", r.id, r.probation.Milliseconds())
 }
 
-// countAttempts follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
-func (d *Detector) countAttempts(now clock.Instant, members, failed []totem.NodeID) {
-	const tolerated = 2
+// countEvictions follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
+func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.NodeID) {
 	// A merge cannot succeed with a ring that has a quarantined node. Two such nodes would relapse in turn, for ever.
 	doomed := slices.ContainsFunc(failed, func(id totem.NodeID) bool { return d.Quarantined(now, id) })
 	for i := range d.quarantine.records {
-		switch r := &d.quarantine.records[i]; {
-		case slices.Contains(members, r.id):
-			r.attempts = 0
-		case !doomed && slices.Contains(failed, r.id) && d.terms.of(r.id) == nil:
-			if r.attempts++; r.attempts > tolerated {
+		r := &d.quarantine.records[i]
+		switch was, is := d.terms.of(r.id) != nil, slices.Contains(members, r.id); {
+		case is && !was:
+			r.attempts, r.failingUntil = 0, now
+		case was && !is:
+			r.evictions++
+		case !is && !doomed && slices.Contains(failed, r.id):
+			if r.attempts++; r.attempts > toleratedFailures {
 				d.impose(now, r, members)
 			}
 		}
@@ -148,15 +169,20 @@ func (d *Detector) review(now clock.Instant) {
 			r.until = now.Add(r.probation)
 		case now >= r.until && p.answered&latest(d.cfg.patience()) != 0:
 			d.Readmit(id, "it responds reliably")
+			if r.attempts > toleratedFailures {
+				r.evictions++ // probes do not show why its merges fail
+			}
 		}
 	}
-	q.records = slices.DeleteFunc(q.records, func(r record) bool { return r.until == 0 && r.debtAt(now) == 0 })
+	q.records = slices.DeleteFunc(q.records, func(r record) bool {
+		return r.until == 0 && now.Sub(max(r.chargedAt, r.failingUntil, r.seenAt)) > d.cfg.longestProbation()
+	})
 	if now.Sub(q.excludedAt) > d.cfg.longestProbation() {
 		d.endIsolation()
 	}
 }
 
-// Readmit ends a node's probation. Its debt remains.
+// Readmit ends a node's probation. Its series of failures continues.
 func (d *Detector) Readmit(id totem.NodeID, why string) {
 	if r := d.quarantine.find(id); r != nil && r.until != 0 {
 		r.until, d.quarantine.held = 0, without(d.quarantine.held, id)
@@ -182,7 +208,7 @@ func (d *Detector) Needed(candidates []totem.NodeID) (nodes []totem.NodeID) {
 	return nodes
 }
 
-// checkRestart takes the time at which a node's daemon has started. A new daemon has no debt.
+// checkRestart takes the time at which a node's daemon has started. A new daemon starts without failures.
 func (d *Detector) checkRestart(id totem.NodeID, started clock.Instant) {
 	if r := d.quarantine.find(id); r != nil && started > r.openedAt {
 		d.forget(id, "it has restarted")

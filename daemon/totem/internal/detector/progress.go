@@ -12,14 +12,12 @@ import (
 )
 
 // This file finds the node that stalls delivery. Nothing is sent while the ring makes progress. During a stall all nodes
-// probe each other, and the lost time is charged to those that a quorum finds to respond poorly.
+// probe each other, and the stall is blamed on those that a quorum finds to respond poorly.
 
 const (
-	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is charged.
+	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is blamed on a node.
 	probeAfter  = 300 * time.Millisecond
 	chargeAfter = 500 * time.Millisecond
-	// surcharge is added for each stall, so that many short ones weigh more than their sum.
-	surcharge = 300 * time.Millisecond
 	// late is the delay beyond which a reply, or this node's own timer, is of no use to a ring.
 	late = time.Second
 	// grace lets upstream's timeouts expire first when a node has simply died.
@@ -32,12 +30,11 @@ const (
 
 // progress restarts in a successor process.
 type progress struct {
-	// since is the last progress. While idle, nothing waits for delivery.
-	since clock.Instant
-	idle  bool
-	// catchingUp is set from the first progress after a stall to the second.
-	catchingUp bool
-	tolerated  tolerated
+	// at is the last progress, and since when the oldest message may have begun to wait. While idle, none does.
+	at        clock.Instant
+	since     clock.Instant
+	idle      bool
+	tolerated tolerated
 
 	probeUntil clock.Instant
 	firstAt    clock.Instant // when the first round is due; 0 while none is needed
@@ -48,8 +45,7 @@ type progress struct {
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
-	// uncharged is stalled time for which no culprit is known yet. The last stall counts from stallFrom to stallTo.
-	uncharged          time.Duration
+	// The last stall lasted from stallFrom to stallTo.
 	stallFrom, stallTo clock.Instant
 }
 
@@ -92,12 +88,15 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 	if p.roundAt != 0 {
 		d.countStall(now)
 	}
+	since := now
 	// The first progress covers what was waiting before a stall, but not what clients have sent during it.
-	if p.catchingUp = !p.catchingUp && !idle && p.stallTo == now; !p.catchingUp {
-		elapsed := now.Sub(p.since)
-		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= probeAfter)
-		p.since, p.idle = now, idle
+	if last := max(p.at, p.since); !idle && p.stallTo == now && now.Sub(last) >= chargeAfter {
+		since = last
 	}
+	if elapsed := since.Sub(p.since); elapsed > 0 {
+		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= probeAfter)
+	}
+	p.at, p.since, p.idle = now, since, idle
 }
 
 // Waiting reports that the ring is no longer idle. Until then, a held or lost token has delayed nobody.
@@ -115,16 +114,9 @@ func (d *Detector) stallsAt() clock.Instant {
 }
 
 func (d *Detector) countStall(now clock.Instant) {
-	p := &d.progress
-	if p.idle || now.Sub(p.since) < chargeAfter {
-		return
+	if p := &d.progress; !p.idle && now.Sub(p.since) >= chargeAfter {
+		p.stallFrom, p.stallTo = p.since, now
 	}
-	if p.stallFrom != p.since {
-		p.uncharged += surcharge
-	}
-	// A culprit is identified within one token timeout or little more. Time beyond that had another cause.
-	p.uncharged = min(p.uncharged+now.Sub(max(p.since, p.stallTo)), d.cfg.Token+2*late)
-	p.stallFrom, p.stallTo = p.since, now
 }
 
 // NextRound returns when Round is due.
@@ -216,6 +208,9 @@ func (d *Detector) unexplained(now clock.Instant) bool {
 	return now.Sub(p.explainedAt) >= d.cfg.Token && (now.Sub(p.since) >= d.cfg.Token || slices.ContainsFunc(p.paths.all, long))
 }
 
+// Probing reports whether there is a quarantine, or has recently been a stall.
+func (d *Detector) Probing() bool { return d.progress.roundAt != 0 }
+
 // LastRound returns the number for the probes of the last Round.
 func (d *Detector) LastRound() uint8 { return d.progress.paths.round }
 
@@ -262,12 +257,15 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 	return d.quorateWith(witnesses)
 }
 
-// blame charges the last stall to the culprits that missed most probes during it. It returns those whose time is up.
+// blame applies the configured timeouts to the culprits that have missed most probes during the current stall. It returns
+// those whose time is up.
 func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
 	p := &d.progress
-	rounds := int(now.Sub(p.stallFrom)/d.cfg.interval()) + 1
-	// The probes that became overdue in the stall were sent before it.
-	during := latest(rounds+d.cfg.patience()) &^ latest(int(now.Sub(p.stallTo)/d.cfg.interval()))
+	if p.stallTo != now {
+		return nil
+	}
+	stall := now.Sub(p.since)
+	during := latest(int(stall/d.cfg.interval()) + 1 + d.cfg.patience()) // the probes that became overdue in the stall
 	misses := func(id totem.NodeID) int {
 		if path := p.paths.find(id); path != nil && slices.Contains(candidates, id) {
 			return bits.OnesCount64(path.missed & during)
@@ -278,27 +276,26 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	for _, id := range candidates {
 		most = max(most, misses(id))
 	}
-	if during == 0 {
-		p.uncharged = 0
-	}
-	lost, stall := p.uncharged, p.stallTo.Sub(p.stallFrom)
-	for _, id := range p.culprits {
-		if lost == 0 || 2*misses(id) <= most {
+	for _, id := range candidates {
+		// The verdict holds until the next progress, because pacing can relieve a link enough to hide its fault from the probes.
+		earlier := d.quarantine.find(id)
+		if blamed := earlier != nil && earlier.chargedAt > max(p.at, p.since); !blamed && !d.Culprit(id) || 2*misses(id) <= most {
 			continue
 		}
-		p.uncharged = 0
-		r := d.quarantine.record(id)
-		r.charge(now, p.stallFrom, lost)
-		lasts := p.stallTo == now
-		repeated := r.debt-stall >= late && r.debt > d.cfg.budget()
-		// If the probes that were last due have been answered, the rest of this stall has another cause.
-		recovered := p.paths.find(id).missed&latest(d.cfg.patience()+poorMargin) == 0
-		long := lasts && !recovered && stall >= max(d.cfg.Token, late+grace) && r.debt >= late
-		if repeated || long && p.paths.find(id).intermittent(rounds-int(probeAfter/d.cfg.interval())) {
+		r, path := d.quarantine.record(now, id), p.paths.find(id)
+		r.blame(now, p.since)
+		overdue := p.paths.failsAfter(now, path, p.since.Add(d.cfg.detection()))
+		if !overdue && !p.paths.failsAfter(now, path, max(p.at, p.since).Add(d.cfg.Token)) {
+			continue
+		}
+		r.countFailure(&d.cfg, now, p.since)
+		// A node that is simply dead needs no quarantine.
+		if overdue && path.alive&latest(int(d.cfg.Consensus/d.cfg.interval())) != 0 ||
+			r.failures > toleratedFailures && p.paths.failsAfter(now, path, r.failingSince.Add(d.cfg.detection())) {
 			d.impose(now, r, candidates)
 		}
-		failingAt := min(r.blamedAt, cmp.Or(p.paths.find(id).reportedAt, now))
-		if lasts && stall >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+		failingAt := min(r.blamedAt, cmp.Or(path.reportedAt, now))
+		if overdue && stall >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
 			failed = append(failed, id)
 		}
 	}

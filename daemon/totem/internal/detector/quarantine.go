@@ -94,6 +94,13 @@ func (d *Detector) Quarantined(now clock.Instant, id totem.NodeID) bool {
 // Isolated reports whether the other nodes have quarantined this one.
 func (d *Detector) Isolated() bool { return len(d.quarantine.excludedBy) > 0 }
 
+// Accused reports whether another node has recently found this one poor, which it does only if a majority responds better.
+func (d *Detector) Accused(now clock.Instant) bool {
+	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool {
+		return now.Sub(p.reportedAt) < d.cfg.Consensus && slices.Contains(p.report.Poor, d.cfg.Self)
+	})
+}
+
 // ExcludedBy returns the nodes that have quarantined this one.
 func (d *Detector) ExcludedBy() []totem.NodeID { return d.quarantine.excludedBy }
 

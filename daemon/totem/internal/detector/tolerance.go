@@ -2,6 +2,9 @@ package detector
 
 import "time"
 
+// forgiveness is the time in which a unit of stalled time stops counting.
+const forgiveness = 20
+
 // tolerance is the time that stalls may add up to before probes start. It is 0 up to ten nodes. In a large ring, even a healthy
 // membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
 func (c *Config) tolerance() time.Duration {
@@ -26,6 +29,6 @@ func (t *tolerated) add(c *Config, elapsed time.Duration, stalled bool) {
 	if stalled && (!t.changed || t.failed) {
 		*t = tolerated{used: min(t.used+elapsed, c.tolerance())}
 	} else {
-		*t = tolerated{used: decay(t.used, elapsed)}
+		*t = tolerated{used: max(t.used-elapsed/forgiveness, 0)}
 	}
 }

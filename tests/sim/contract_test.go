@@ -1,0 +1,78 @@
+//go:build system
+
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// The token passes a node whose messages do not, until it is evicted.
+func TestLossyWriterCommitsOnlyWhatArrives(t *testing.T) {
+	t.Parallel()
+	for _, device := range []string{"", faults.LMS} {
+		for seed := range uint64(3) {
+			s := passing(5, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 90, Direction: fault.Outbound}, 1, 20*time.Second, 0)
+			s.Seed, s.Writer, s.Device, s.Traffic = seed, 3, device, faults.Steady(3000)
+			if _, a := available(t, s); a.score.Lost > 0 || a.score.Resets.Pacemaker == 0 {
+				t.Errorf("%v: %v", s, a.score)
+			}
+		}
+	}
+}
+
+// The links time out in each outage, and have no time to recover before the next.
+func TestOutagesBelowTheTokenTimeout(t *testing.T) {
+	t.Parallel()
+	for _, nodes := range []int{2, 3, 5} {
+		if _, a := available(t, passing(nodes, fault.Fault{Kind: fault.Isolate, Node: 2}, 15, 2800*time.Millisecond, 3200*time.Millisecond)); a.score.Resets.Count() > 0 {
+			t.Error(a.score)
+		}
+	}
+}
+
+func TestCliqueRuleWaitsForTheTimeouts(t *testing.T) {
+	t.Parallel()
+	for length, evicted := range map[time.Duration]int{7 * time.Second: 0, 10 * time.Second: 1} {
+		s := passing(3, fault.Fault{Kind: fault.Cut, Node: 1, Peer: 2}, 1, length, 0)
+		s.Transport = "udpu"
+		if _, a := available(t, s); a.score.Resets.Pacemaker.Len() != evicted {
+			t.Errorf("%v: %v", s, a.score)
+		}
+	}
+}
+
+// Each pause exceeds the token timeout.
+func TestSeriesOfFailures(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		count   int
+		period  time.Duration
+		evicted int
+	}{{2, 8 * time.Second, 0}, {3, 8 * time.Second, 1}, {3, 30 * time.Second, 1}, {4, 45 * time.Second, 0}} {
+		s := passing(3, fault.Fault{Kind: fault.Pause, Node: 3}, c.count, 4500*time.Millisecond, c.period)
+		if _, a := available(t, s); a.score.Resets.Pacemaker.Len() != c.evicted {
+			t.Errorf("%v: %v", s, a.score)
+		}
+	}
+}
+
+func TestProbationGrowsFromTheThirdEviction(t *testing.T) {
+	t.Parallel()
+	scenario(t, onKnet(3), func(c *Cluster) {
+		for i, step := range []struct{ worked, least, most time.Duration }{{1, 0, 2}, {5, 0, 2}, {5, 8, 11}, {5, 16, 19}, {40, 0, 2}} {
+			c.run(step.worked * time.Second)
+			c.cutAll(c.hosts[2], true, true, true)
+			c.run(12 * time.Second)
+			c.cutAll(c.hosts[2], true, true, false)
+			repaired := c.elapsed()
+			c.runUntil(time.Minute, c.formed)
+			if took := c.elapsed() - repaired; took < step.least*time.Second || took > step.most*time.Second {
+				t.Errorf("return %d takes %v", i+1, took)
+			}
+		}
+	})
+}
