@@ -21,14 +21,24 @@ import (
 // shortcuts, and upgraded again.
 func TestRollbackWithTokenShortcuts(t *testing.T) {
 	t.Parallel()
+	rollBackShortcuts(t, release.Third, "supported (u8) = 0")
+}
+
+// The sequencer of 0.4.0 waits for no majority, so only the route remains beside that release.
+func TestNoSequencerBesideRelease040(t *testing.T) {
+	t.Parallel()
+	rollBackShortcuts(t, release.Fourth, "supported (u8) = 1")
+}
+
+func rollBackShortcuts(t *testing.T, commit, supported string) {
 	netns.Need(t, "corosync-quorumtool", "corosync-cmapctl")
-	released := func(pkg string) string { return release.Program(t, release.Third, pkg) }
+	released := func(pkg string) string { return release.Program(t, commit, pkg) }
 	current := func(pkg string) string { return netns.BuildGo(t, pkg) }
 	dir := t.TempDir()
 	installPrograms(t, dir, released) // compiles them before the cluster runs
 	installPrograms(t, dir, current)
-	c := netns.New(t, netns.Options{Nodes: 4, TokenMS: -1, Transport: netns.Knet, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}})
-	c.Shape(1, fault.Fault{Kind: fault.Delay, Groups: [][]int{{1, 3}, {2, 4}}, Delay: 15 * time.Millisecond})
+	c := netns.New(t, netns.Options{Nodes: 5, TokenMS: -1, Transport: netns.Knet, Daemon: netns.Daemon{Name: "go", Path: filepath.Join(dir, "corosync")}})
+	c.Shape(1, fault.Fault{Kind: fault.Delay, Groups: [][]int{{1, 3, 5}, {2, 4}}, Delay: 15 * time.Millisecond})
 	ring := c.UpAndFormed(formTimeout)
 	var recorders []*netns.Recorder
 	for _, n := range c.Nodes {
@@ -55,7 +65,13 @@ func TestRollbackWithTokenShortcuts(t *testing.T) {
 		await(1, "successor (u32) = 3")
 		await(4, "sequencer (u32) = 3")
 		replace(node, released)
-		await(4, "supported (u8) = 0")
+		await(4, supported)
+		bypassed := func() string { return c.Node(3).Exec("corosync-cmapctl", "-m", "stats", "stats.shortcuts.mcast_tx") }
+		before := bypassed()
+		recorders[2].WaitDelivered(100, formTimeout)
+		if after := bypassed(); after != before {
+			t.Errorf("the sequencer is in use beside node %d: %s, and then %s", node, before, after)
+		}
 		replace(node, current)
 	}
 	if now := c.WaitRing(formTimeout); now != ring {

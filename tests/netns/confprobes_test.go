@@ -72,7 +72,7 @@ func confTimerProbes() []confProbe {
 		{key: "totem.silence_timeout", on: two, value: "2000", timed: true, long: true, see: func(l *confLab) string {
 			return cmp.Or(l.whilePeerPaused(`No response for (\d+) ms|Members left: 2`), "0")
 		}},
-		{key: "totem.token_shortcuts", on: two, value: "off", see: (*confLab).usesSequencer},
+		{key: "totem.token_shortcuts", on: confFixture{nodes: 3}, value: "off", see: (*confLab).usesSequencer},
 		{key: "totem.quarantine", on: confFixture{nodes: 3}, value: "off", timed: true, long: true, see: func(l *confLab) string {
 			before := len(l.node.ReadLog())
 			for range 4 {
