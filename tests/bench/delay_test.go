@@ -63,7 +63,7 @@ func TestDelayRequests(t *testing.T) {
 	for _, network := range []struct {
 		topology
 		target float64
-	}{{threeNodes, 1}, {sixteenNodes, 1 / 0.4}, {twoSites, 1 / 0.33}, {remoteNode, 1 / 0.25}} {
+	}{{threeNodes, 1}, {sixteenNodes, 1 / 0.6}, {twoSites, 1 / 0.6}, {remoteNode, 1 / 0.25}} {
 		requests := func(name string, lengths float64, rate int) measurement {
 			return measurement{name, func(_ *testing.T, p pair, name string) {
 				samples := client.onNode3(p, "ask", lengths, rate)
