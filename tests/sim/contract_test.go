@@ -76,3 +76,32 @@ func TestProbationGrowsFromTheThirdEviction(t *testing.T) {
 		}
 	})
 }
+
+// Each node works for longer than a series lasts, while it sees the others leave during its own outages.
+func TestOutagesInTurnCauseNoProbation(t *testing.T) {
+	t.Parallel()
+	scenario(t, onKnet(3), func(c *Cluster) {
+		for i := range 12 {
+			c.cutAll(c.hosts[i%3], true, true, true)
+			c.run(10 * time.Second)
+			c.cutAll(c.hosts[i%3], true, true, false)
+			if c.run(6 * time.Second); !c.formed() {
+				t.Fatalf("outage %d: %s", i+1, c.states())
+			}
+		}
+	})
+}
+
+func TestRareContractViolations(t *testing.T) {
+	t.Parallel()
+	for name, seed := range map[string]uint64{
+		"the token misses the moments at which a link works": 1229,
+		"a chance verdict beside a C node persists":          1257,
+		"failing merges hide the device's refusal":           1365,
+		"a clique swaps a member for a lossy outsider":       1681,
+	} {
+		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
+			t.Error(name, v)
+		}
+	}
+}

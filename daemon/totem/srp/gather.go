@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -227,6 +228,10 @@ func (m *Machine) adopt(p *proposal) bool {
 
 // formRing creates the commit token if there is consensus and this node is the lowest of the new ring.
 func (m *Machine) formRing() {
+	// The commit token would be lost on the broken path, and the JOINs that fill the matrix would stop.
+	if m.detector.CliquePending(m.lastRing()) {
+		return
+	}
 	if ring, members := m.members.conclude(m.id); members != nil {
 		m.log.Debugf("Creating commit token because I am the rep.")
 		m.recovery.createCommit(ring, members)
@@ -237,6 +242,14 @@ func (m *Machine) formRing() {
 // consensusExpired ends the wait for nodes that did not answer: they are considered dead. If all have answered, the commit
 // token is what is missing, and the token timer waits for it.
 func (m *Machine) consensusExpired() {
+	// The clique rule applies from now on, and must come first: it evicts only one end of a broken path.
+	alive := func(id totem.NodeID) bool {
+		return !m.members.failed.has(id) && !m.members.consensus.has(id) && m.detector.Alive(m.now, id)
+	}
+	if slices.ContainsFunc(m.members.memb, alive) && m.now.Sub(m.forecast.lostSince) < m.cfg.Consensus+2*m.cfg.Merge {
+		m.start(timerConsensus, m.cfg.Join)
+		return
+	}
 	m.stats.ConsensusTimeouts++
 	if m.members.agreed() {
 		m.members.awaitConsensus(m.id)

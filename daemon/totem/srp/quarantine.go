@@ -75,6 +75,9 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)
 	}
+	if from == m.members.target && h.Stall > 0 && m.now.Sub(m.order.tokenAt) > cancelRetry && m.timers.running(timerRetransmit) {
+		m.resendToken() // the path works now, perhaps only briefly
+	}
 	if !h.Flags.Has(wire.HealthReply) {
 		m.sendProbe(from, h.Round, wire.HealthReply, min(len(trailer), largeProbe))
 	}

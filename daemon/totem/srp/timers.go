@@ -136,8 +136,7 @@ func (m *Machine) expire(which timer) {
 			m.sendJoin()
 		}
 	case timerConsensus:
-		// The clique rule knows better which nodes must go. If it applies now, it restarts this timer.
-		if m.followClique(); m.members.state == Gather && !m.timers.running(timerConsensus) {
+		if m.members.state == Gather {
 			m.consensusExpired()
 		}
 	case timerMerge:

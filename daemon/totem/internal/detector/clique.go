@@ -24,8 +24,8 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 }
 
 // Update recomputes the clique. Because the reports of one fault arrive one by one, an exclusion takes effect only after
-// it has been unchanged for a merge interval. That of a protected member waits until the partition has outlasted the timeouts.
-// Its end takes effect at once.
+// it has been unchanged for a merge interval. A working majority gives up no member, and a broken ring only after the timeouts.
+// The end of an exclusion takes effect at once.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
 	if d.lossyEverywhere() || needless(&a, ring.Failed) || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
@@ -35,7 +35,7 @@ func (d *Detector) Update(now clock.Instant, ring Ring) {
 		d.proposed, d.proposedAt = a.Shut, now
 	}
 	protected := func(id totem.NodeID) bool {
-		return slices.Contains(ring.Protected, id) && !slices.Contains(ring.Failed, id)
+		return ring.has(id) && !d.inMinority() || ring.protects(id)
 	}
 	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge && !slices.ContainsFunc(a.Shut, protected) {
 		d.verdict = a
@@ -57,6 +57,14 @@ func (d *Detector) excludesHealthier(a *earshot.Apart, culprit totem.NodeID) boo
 
 // Clique returns the result of Update. It excludes nobody unless there is a partial partition.
 func (d *Detector) Clique() *earshot.Apart { return &d.verdict }
+
+// CliquePending reports whether the matrix excludes a member that the timeouts still protect.
+func (d *Detector) CliquePending(ring Ring) bool {
+	return slices.ContainsFunc(d.proposed, ring.protects)
+}
+
+// Alive reports whether any node has just received from another.
+func (d *Detector) Alive(now clock.Instant, id totem.NodeID) bool { return d.matrix.Calls(now, id) }
 
 // CliqueChanged reports whether other nodes are excluded than at its last call.
 func (d *Detector) CliqueChanged() bool {

@@ -40,6 +40,10 @@ type Ring struct {
 
 func (r Ring) has(id totem.NodeID) bool { return slices.Contains(r.Members, id) }
 
+func (r Ring) protects(id totem.NodeID) bool {
+	return slices.Contains(r.Protected, id) && !slices.Contains(r.Failed, id)
+}
+
 // Detector is the state of one node.
 type Detector struct {
 	cfg    Config        `handover:"-"`

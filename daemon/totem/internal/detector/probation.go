@@ -37,6 +37,7 @@ type record struct {
 	evictions    int           `handover:"evictions,optional"`
 	failingSince clock.Instant `handover:"failingSince,optional"`
 	failingUntil clock.Instant `handover:"failingUntil,optional"`
+	evicted      bool          `handover:"evicted,optional"` // and has not returned
 	// attempts counts the merges with the node that have failed since it was last a member.
 	attempts int `handover:"attempts"`
 
@@ -142,11 +143,17 @@ func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.Nod
 	for i := range d.quarantine.records {
 		r := &d.quarantine.records[i]
 		switch was, is := d.terms.of(r.id) != nil, slices.Contains(members, r.id); {
-		case is && !was:
-			r.attempts, r.failingUntil = 0, now
-		case was && !is:
-			r.evictions++
-		case !is && !doomed && slices.Contains(failed, r.id):
+		case is:
+			if r.evicted {
+				r.failingUntil = now
+			}
+			r.attempts, r.evicted = 0, false
+		case was:
+			// It also leaves the ring of this node when this node is the one at fault.
+			if r.evicted = r.until != 0 || r.chargedAt > d.progress.since; r.evicted {
+				r.evictions++
+			}
+		case !doomed && slices.Contains(failed, r.id):
 			if r.attempts++; r.attempts > toleratedFailures {
 				d.impose(now, r, members)
 			}
