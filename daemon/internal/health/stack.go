@@ -68,6 +68,10 @@ func (s *stack) fencingGap(fenceService bool) string {
 type cib struct {
 	modified                    time.Time
 	resources, device, disabled bool
+	// takeover is stonith-watchdog-timeout. A negative one stands for twice the timeout of sbd.
+	takeover time.Duration
+	// inDevice is set within a resource that can stop a live node, unless that resource is disabled.
+	inDevice bool
 }
 
 func readCIB(path string, previous cib) (c cib) {
@@ -86,8 +90,13 @@ func readCIB(path string, previous cib) (c cib) {
 		if err != nil {
 			return c
 		}
-		if element, ok := token.(xml.StartElement); ok {
+		switch element := token.(type) {
+		case xml.StartElement:
 			c.add(element)
+		case xml.EndElement:
+			if name := element.Name.Local; name == "primitive" || name == "template" {
+				c.device, c.inDevice = c.device || c.inDevice, false
+			}
 		}
 	}
 }
@@ -100,8 +109,22 @@ func (c *cib) add(element xml.StartElement) {
 	switch cmp.Or(attr["name"], element.Name.Local) {
 	case "primitive", "template":
 		c.resources = true
-		c.device = c.device || attr["class"] == "stonith" && attr["type"] != "fence_watchdog"
+		c.inDevice = attr["class"] == "stonith" && !slices.Contains([]string{"fence_watchdog", "fence_kdump", "fence_heuristics_ping"}, attr["type"])
+	case "target-role":
+		c.inDevice = c.inDevice && attr["value"] != "stopped"
+	case "stonith-watchdog-timeout", "fencing-watchdog-timeout":
+		c.takeover = pacemakerDuration(attr["value"])
 	case "stonith-enabled", "fencing-enabled":
 		c.disabled = c.disabled || slices.Contains([]string{"false", "no", "n", "off", "0"}, attr["value"])
 	}
+}
+
+// pacemakerDuration reads a number with an optional unit, which defaults to seconds. It returns 0 for anything else.
+func pacemakerDuration(text string) time.Duration {
+	text = strings.NewReplacer(" ", "", "sec", "s", "min", "m", "hr", "h").Replace(text)
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		d, _ = time.ParseDuration(text + "s")
+	}
+	return d
 }

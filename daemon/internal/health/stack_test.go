@@ -44,6 +44,9 @@ func TestQuorumAdviceFollowsFencing(t *testing.T) {
 		"unused disk":         {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`}, false},
 		"fencing disabled":    {files{cibFile: `<nvpair value="False" name="stonith-enabled"/>` + device}, false},
 		"fence_watchdog":      {files{cibFile: `<primitive class="stonith" type="fence_watchdog"/>`}, false},
+		"fence_kdump":         {files{cibFile: `<primitive class="stonith" type="fence_kdump"/>`}, false},
+		"stopped device":      {files{cibFile: `<primitive class="stonith"><nvpair name="target-role" value="Stopped"/></primitive>`}, false},
+		"stopped resource":    {files{cibFile: device + `<primitive class="ocf"><nvpair name="target-role" value="Stopped"/></primitive>`}, true},
 		"fencing service":     {files{"etc/corosync/fence.conf": "device {", cibFile: "<cib><dama"}, true},
 		"service, but not HA": {files{"etc/corosync/fence.conf": "device {", cibFile: `<primitive class="ocf"/>`}, false},
 		"dlm_controld":        {files{"etc/dlm/dlm.conf": "device a fence_apc"}, true},
@@ -99,5 +102,29 @@ func TestProxmoxDisarmsBeforeStoppingAllNodes(t *testing.T) {
 	cfg.Links[0].Configured = true
 	if got := fmt.Sprint(examine(cfg, icmap.New(), hostWith(t, map[string]string{"etc/pve/x": ""}))); !strings.Contains(got, "Disarm HA") {
 		t.Error(got)
+	}
+}
+
+func TestPacemakerWaitsForTheReset(t *testing.T) {
+	for value, short := range map[string]bool{"15": true, "22s": true, "20000msec": true, "30": false, "1 min": false, "-1": false, "0": false} {
+		s := readStack(hostWith(t, map[string]string{
+			"run/sbd.pid": "", "etc/default/sbd": "SBD_WATCHDOG_TIMEOUT=15",
+			"var/lib/pacemaker/cib/cib.xml": `<nvpair name="stonith-watchdog-timeout" value="` + value + `"/>`,
+		}), cib{})
+		if got := examineWatchdog(&config.Params{TokenMs: 3000, ConsensusMs: 3600}, 0, &s); (len(got) > 0) != short {
+			t.Errorf("%s: %v", value, got)
+		}
+	}
+}
+
+func TestTieBreakerCountsOnlyAfterTheRestart(t *testing.T) {
+	cfg := &config.Config{Nodes: slices.Repeat([]config.Node{{Votes: 1}}, 2), Quorum: config.Quorum{Provider: config.Votequorum}}
+	db := icmap.New()
+	_ = db.SetUint8("quorum.auto_tie_breaker", 1)
+	_ = db.SetUint32("runtime.votequorum.this_node_id", 1)
+	reloaded := examineVotes(cfg, db, &stack{})
+	_ = db.SetUint32("runtime.votequorum.atb_type", 1)
+	if restarted := examineVotes(cfg, db, &stack{}); len(reloaded) != 1 || len(restarted) != 0 {
+		t.Errorf("after the reload: %v; after the restart: %v", reloaded, restarted)
 	}
 }

@@ -24,12 +24,12 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 			advice += " " + s.tieBreakerAdvice()
 		}
 		if !s.proxmox {
-			advice += " To keep the setting, fence with a power switch or with sbd on a shared disk."
+			advice += " To keep the setting, configure and enable a fence device: a power switch, or sbd with a shared disk."
 		}
 		list = append(list, finding{"unsafe-quorum", options + " is set, but " + gap,
 			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", advice})
 	}
-	if votes%2 == 0 && !anyOn(db, "quorum.two_node", "quorum.auto_tie_breaker") {
+	if votes%2 == 0 && !anyOn(db, "quorum.two_node") && !hasTieBreaker(db) {
 		advice := s.tieBreakerAdvice()
 		switch {
 		case votes == 2 && gap == "":
@@ -43,10 +43,18 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 	return list
 }
 
+// hasTieBreaker prefers the running daemon's setting, because a reload does not change it.
+func hasTieBreaker(db *icmap.Map) bool {
+	if mode, err := db.GetUint32("runtime.votequorum.atb_type"); err == nil {
+		return mode != 0
+	}
+	return anyOn(db, "quorum.auto_tie_breaker") && !db.Has("runtime.votequorum.this_node_id")
+}
+
 // optionsThatNeedFencing lists the options in effect with which two partitions can be quorate.
 func optionsThatNeedFencing(db *icmap.Map, votes uint32) string {
 	var options []string
-	tieBreaker := anyOn(db, "quorum.auto_tie_breaker")
+	tieBreaker := hasTieBreaker(db)
 	if anyOn(db, "quorum.two_node") && !tieBreaker {
 		options = append(options, "two_node")
 	}
@@ -65,7 +73,8 @@ func (s *stack) tieBreakerAdvice() string {
 	case s.proxmox:
 		return "Add a node, or a quorum device with pvecm qdevice setup."
 	case s.sbdTimeout != 0:
-		return generic + " A node or a device may need a longer sbd timeout, so first check the new file with corosync -t -c FILE."
+		return generic + " With the tie breaker, sbd resets the other half if the preferred half fails." +
+			" A node or a device may need a longer sbd timeout, so first check the new file with corosync -t -c FILE."
 	}
 	return generic
 }

@@ -42,11 +42,11 @@ func examineWatchdog(p *config.Params, deviceWait time.Duration, s *stack) []fin
 	if detection, limit := p.Token()+p.Consensus(), min(proxmoxDetection, proxmoxStall-deviceWait); s.proxmox && detection >= limit {
 		return []finding{{"watchdog-short", stall(detection) + ", which is too long for the 60 s HA watchdog of Proxmox VE",
 			"Node failures can reset all surviving nodes that run HA services.",
-			fmt.Sprintf("In /etc/pve/corosync.conf, set totem.token_coefficient to 125 or lower totem.token, and raise config_version. "+
+			fmt.Sprintf("In /etc/pve/corosync.conf, lower totem.token or, with many nodes, set totem.token_coefficient to 125, and raise config_version. "+
 				"Keep token + consensus below %v, and below %v together with the sync_timeout of a quorum device.", proxmoxDetection, proxmoxStall)}}
 	}
 	if s.sbdTimeout == 0 || p.Notice()+deviceWait < s.sbdTimeout {
-		return nil
+		return examineTakeover(p, s)
 	}
 	const margin = 5 // seconds
 	needed := int((p.Token()+p.Consensus()+deviceWait+time.Second-1)/time.Second) + margin
@@ -54,6 +54,21 @@ func examineWatchdog(p *config.Params, deviceWait time.Duration, s *stack) []fin
 		"A single node failure can make sbd reset all surviving nodes.",
 		fmt.Sprintf("If Pacemaker's stonith-watchdog-timeout is set, first raise it to at least %d, or resources can run twice. "+
 			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed)}}
+}
+
+// examineTakeover reports that Pacemaker may start the resources of a node before sbd has reset it.
+func examineTakeover(p *config.Params, s *stack) []finding {
+	const sbdReaction = 4 * time.Second // its I/O timeout and loop interval
+	takeover, reset := s.pacemaker.takeover, s.sbdTimeout+p.Consensus()+sbdReaction
+	if takeover < 0 {
+		takeover = 2 * s.sbdTimeout
+	}
+	if s.sbdTimeout == 0 || takeover == 0 || takeover > reset {
+		return nil
+	}
+	return []finding{{"watchdog-short", fmt.Sprintf("stonith-watchdog-timeout is %v, but sbd may take %v to reset an evicted node", takeover, reset),
+		"Its resources can run twice.",
+		fmt.Sprintf("Raise Pacemaker's stonith-watchdog-timeout to at least %.0f.", max(2*s.sbdTimeout, reset+p.Token()+time.Second).Seconds())}}
 }
 
 // stopsDaemon matches the remedies that take a node out of the cluster.
