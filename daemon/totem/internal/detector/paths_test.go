@@ -49,3 +49,15 @@ func TestRandomLossIsRemembered(t *testing.T) {
 		}
 	}
 }
+
+func TestNewcomerIsNotHealthier(t *testing.T) {
+	d := &Detector{cfg: withShortToken(4)}
+	d.progress.paths.all = []*path{
+		{id: 2, sent: latest(window), answered: 1, missed: latest(40) &^ latest(30)},
+		{id: 3, sent: latest(25), answered: 1},
+		{id: 4, sent: latest(window), answered: 1},
+	}
+	if d.Healthier(3, 2) || !d.Healthier(4, 2) {
+		t.Errorf("the newcomer: %t, the member: %t", d.Healthier(3, 2), d.Healthier(4, 2))
+	}
+}

@@ -174,7 +174,7 @@ func (d *Detector) review(now clock.Instant) {
 			d.Readmit(id, "it is down")
 		case p.worseThan(t.baseline, suspectMargin) && p.missed&latest(d.cfg.patience()+1) != 0:
 			r.until = now.Add(r.probation)
-		case now >= r.until && p.answered&latest(d.cfg.patience()) != 0:
+		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > late: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")
 			if r.attempts > toleratedFailures {
 				r.evictions++ // probes do not show why its merges fail

@@ -395,8 +395,9 @@ func (d *Detector) Responds(id totem.NodeID) bool {
 	return p != nil && p.answered&latest(d.cfg.patience()) != 0
 }
 
-// Healthier reports whether node a responds, and clearly better than b.
+// Healthier reports whether node a responds, and clearly better than b in the same rounds. A node that has just joined has had
+// no time to miss probes.
 func (d *Detector) Healthier(a, b totem.NodeID) bool {
-	t := &d.progress.paths
-	return d.Responds(a) && t.find(b) != nil && t.find(b).worseThan(t.find(a).misses(), suspectMargin)
+	better, worse := d.progress.paths.find(a), d.progress.paths.find(b)
+	return d.Responds(a) && worse != nil && bits.OnesCount64(worse.missed&better.sent) >= 2*better.misses()+suspectMargin
 }
