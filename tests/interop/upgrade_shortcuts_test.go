@@ -66,7 +66,10 @@ func rollBackShortcuts(t *testing.T, commit, supported string) {
 		await(4, "sequencer (u32) = 3")
 		replace(node, released)
 		await(4, supported)
-		bypassed := func() string { return c.Node(3).Exec("corosync-cmapctl", "-m", "stats", "stats.shortcuts.mcast_tx") }
+		bypassed := func() string {
+			out, _ := c.Node(3).Try("corosync-cmapctl", "-m", "stats", "stats.shortcuts.mcast_tx") // 0.3.0 lacks the key
+			return out
+		}
 		before := bypassed()
 		recorders[2].WaitDelivered(100, formTimeout)
 		if after := bypassed(); after != before {
