@@ -67,6 +67,6 @@ func TestCoroipcAcceptsOnlyServedRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	ask(t, c, 2, 1)
-	c.Close()
+	_ = c.Close()
 	w.wantServedBeforeExit([]uint32{1})
 }

@@ -79,7 +79,7 @@ func readCIB(path string, previous cib) (c cib) {
 	if err != nil {
 		return c
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }()
 	if info, err := f.Stat(); err == nil {
 		if c.modified = info.ModTime(); c.modified.Equal(previous.modified) {
 			return previous
