@@ -145,6 +145,9 @@ func (m *Monitor) run(sub *subscription) {
 		if s, err := look(m.handle, m.bind); err != nil {
 			again = true
 		} else if s != m.last {
+			if m.last.NoCarrier && !s.NoCarrier && s.Up {
+				restartResolution(m.handle, s)
+			}
 			if again = m.report(s) != nil; !again {
 				m.last = s
 			}
