@@ -92,8 +92,10 @@ func (c *Controller) Full() bool {
 func (c *Controller) EndBurst() (hurry bool) {
 	b := c.burst
 	b.step, b.segmented = c.rate.step, b.segmentable && c.maySegment()
+	// The lowest rates allow no burst of minBurst, and must still end.
+	b.sample = b.bytes >= minBurst || c.Full()
 	c.burst = burst{}
-	if b.segmentable || b.bytes >= minBurst {
+	if b.segmentable || b.sample {
 		c.tracker.add(b)
 	}
 	return b.retransmits && b.bytes >= minBurst && c.rate.searching()
@@ -113,7 +115,7 @@ func (c *Controller) outcome(b *burst, lost bool) {
 	}
 	// The loss of a segmented burst may be the driver's fault. Its retransmission shows whether a queue is too short.
 	// A relayed message is acknowledged even if a queue has dropped the copies for members that already had it.
-	if b.bytes >= minBurst && (lost && !b.segmented || !lost && !b.relayed) {
+	if b.sample && (lost && !b.segmented || !lost && !b.relayed) {
 		c.updateRate(now, b, lost)
 	}
 }

@@ -152,3 +152,16 @@ func TestRandomLoss(t *testing.T) {
 		}
 	})
 }
+
+// An outage looks like the shortest queue. At the lowest rate, a visit sends less than minBurst.
+func TestPacingEndsAfterOutage(t *testing.T) {
+	eachTransport(t, func(t *testing.T, transport string) {
+		r := newRing(t, ringOptions{transport: transport, nodes: 4})
+		c := r.members[0].egress
+		c.rate = rateControl{step: len(rates) - 1}
+		c.pacer.rate = c.rate.rate()
+		if r.run(load{1, 100, large, 1}, 10*time.Second); c.Paced() {
+			t.Errorf("the rate is still %d Mbit/s", rates[c.rate.step])
+		}
+	})
+}

@@ -20,6 +20,7 @@ type burst struct {
 	bytes   int // size of all datagrams, to all destinations
 	step    int // of the rateControl at the time
 
+	sample      bool // its outcome counts for the rateControl
 	retransmits bool // it contains a retransmission
 	relayed     bool // the tail is srp.Relayed
 	segmentable bool // it contains datagrams that can share a segmented send
