@@ -335,7 +335,8 @@ var logAllowed = []struct{ re, why string }{
 	{`^\+ .*\[CFG\] these changes need a restart`, "3.1 names only some of these keys"},
 	{`^\+ .*corosync.conf:.* permits split brain`, "3.1 has no linter"},
 	{`\[MAIN\] Cluster traffic is not encrypted`, "3.1 does not warn of it"},
-	{`\[MAIN\] A single node failure can make sbd reset all`, "3.1 does not warn of it"},
+	{`^\+ .*\[MAIN\] .*A single node failure can make sbd reset all`, "3.1 does not warn of it"},
+	{`^\+ .*\[MAIN\] .*Both sides of a partition can keep quorum`, "3.1 does not check for fencing"},
 	{`\[TOTEM\] Partial partition( resolved)?: `, "a partition is made one node after the other, and 3.1 does not notice"},
 	{`Service engine (un)?loaded: corosync view|\[QB\] server name: view`, "3.1 does not have this service"},
 }
