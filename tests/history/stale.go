@@ -103,7 +103,8 @@ type word struct {
 	ring    RingID
 	nodes   []uint32
 	quorate bool
-	step    int // the decision
+	step    int      // the decision
+	view    []uint32 // its members
 }
 
 // stale looks for nodes that go on to say that they are quorate when another ring is, or when their own has too few members.
@@ -118,7 +119,7 @@ func (c *quorumChecker) stale(lives []*Life) {
 			case LifeRegular:
 				w.ring, w.nodes = s.Ring, s.Nodes
 			case LifeQuorum:
-				says, w.step = s.Quorate, i
+				says, w.step, w.view = s.Quorate, i, s.Nodes
 			case LifeStands, LifeGoesOn:
 			default:
 				continue
@@ -139,6 +140,9 @@ func (c *quorumChecker) stale(lives []*Life) {
 	}
 	// One of two is not in the ring of the other. A ring that one has installed and the other has missed parts nobody.
 	apart := func(a, b word) bool {
+		if c.rules.DeviceVotes > 0 { // any ring may yet get the device's votes, so clients act on none before its decision
+			a.nodes, b.nodes = a.view, b.view
+		}
 		return a.ring != b.ring && !(slices.Contains(a.nodes, lives[b.life].Node) && slices.Contains(b.nodes, lives[a.life].Node))
 	}
 	at := func(w word) string { return (&lifeTrack{Life: lives[w.life]}).at(w.step) }
