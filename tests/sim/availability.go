@@ -51,7 +51,7 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 	c.Heal()
 	c.run(2 * time.Second) // the longest queues drain
 	c.Settle()
-	c.drain()
+	c.drain(s.TokenTimeout())
 	for _, k := range traffic {
 		run.Traces = append(run.Traces, k.finishTrace())
 	}
@@ -103,9 +103,10 @@ func (c *Cluster) checkContract(s faults.Scenario, run clients.Run) clients.Scor
 	return score
 }
 
-// drain waits until the messages that have piled up in the send queues are delivered.
-func (c *Cluster) drain() {
-	for before := -1; c.whole && before != c.delivered; c.run(time.Second) {
+// drain waits until the messages that have piled up in the send queues are delivered. At the lowest pacing rate, a
+// large one takes more than a second.
+func (c *Cluster) drain(quiet time.Duration) {
+	for before := -1; c.whole && before != c.delivered; c.run(quiet) {
 		before = c.delivered
 	}
 }
