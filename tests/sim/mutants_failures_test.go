@@ -99,6 +99,6 @@ var failureMutants = []codeMutant{
 		{"m.To == 0 || m.To == n.ID", "m.To == 0 && !MUTANT || m.To == n.ID"}}},
 	{name: "a relay waits for the ping timeout", file: fileRelay, by: "TestRelayMasksPartialPartitions", edits: []edit{
 		{"		case !l.live.Up() ||", "		case MUTANT || !l.live.Up() ||"}}},
-	{name: "a lost TOKEN_HOLD_CANCEL is not repeated", file: "totem/srp/timers.go", by: "TestShortOutage", edits: []edit{
+	{name: "a lost TOKEN_HOLD_CANCEL is not repeated", file: "totem/srp/timers.go", by: "TestLostHoldCancel", edits: []edit{
 		{"		m.sendHoldCancel(m.order.repeatCancel())\n", "		if first := m.order.repeatCancel(); !MUTANT {\n			m.sendHoldCancel(first)\n		}\n"}}},
 }

@@ -186,6 +186,24 @@ func TestShortOutage(t *testing.T) {
 	}
 }
 
+// A C representative ignores the probes of a stall, so only another TOKEN_HOLD_CANCEL ends its hold.
+func TestLostHoldCancel(t *testing.T) {
+	p := idleKnet(3, 30000)
+	p.Transport, p.CRules = "udpu", []int{1}
+	scenario(t, p, func(c *Cluster) {
+		c.run(2 * time.Second)
+		released, sender := false, c.hosts[1]
+		c.catch(c.hosts[0], wire.TypeToken, func() { released = true })
+		c.runUntil(time.Minute, func() bool { return released })
+		c.run(500 * time.Millisecond)
+		c.cutAll(sender, true, true, true)
+		c.world.After(300*time.Millisecond, func() { c.cutAll(sender, true, true, false) })
+		if stall := c.roundTrip(sender); stall >= time.Second {
+			t.Errorf("stalled for %v", stall)
+		}
+	})
+}
+
 // Idle partitions merge as soon as the network is back, although their tokens are held for seconds.
 func TestIdlePartitionsMerge(t *testing.T) {
 	scenario(t, idleKnet(4, 30000), func(c *Cluster) {
