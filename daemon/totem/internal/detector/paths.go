@@ -19,8 +19,7 @@ const (
 	Rounds = 32
 
 	// A path is poor if it misses twice as many probes as the worst path to the best quorum, and poorMargin more. Loss that
-	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion,
-	// and during a long stall without another explanation.
+	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion.
 	poorMargin, suspectMargin = 8, 4
 
 	// queueing is the delay, beyond the shortest round trip of a path, that shows a full queue.
@@ -135,7 +134,7 @@ func (t *paths) countQueued(patience int) {
 }
 
 // compare finds the poor paths. quorate reports whether some other nodes have quorum together with this one.
-func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID) bool) {
+func (t *paths) compare(patience int, quorate func(others []totem.NodeID) bool) {
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
 	leastLost := window
@@ -151,7 +150,7 @@ func (t *paths) compare(patience, margin int, quorate func(others []totem.NodeID
 		t.baseline, t.background = t.find(best[needed-1]).misses(), max(t.background, leastLost)
 	}
 	for _, p := range t.all {
-		if p.worseThan(max(t.baseline, t.background), margin) {
+		if p.worseThan(max(t.baseline, t.background), poorMargin) {
 			t.poor = append(t.poor, p.id)
 		}
 	}

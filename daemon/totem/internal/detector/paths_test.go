@@ -17,7 +17,7 @@ func TestBaselineIsTheWorstPathOfTheBestQuorum(t *testing.T) {
 		baseline int
 		poor     ids
 	}{{0, ids{2, 4}}, {1, ids{4}}, {9, nil}, {20, nil}, {window, nil}} {
-		table.compare(2, poorMargin, func(others ids) bool { return len(others) >= needed })
+		table.compare(2, func(others ids) bool { return len(others) >= needed })
 		if table.baseline != want.baseline || !slices.Equal(table.poor, want.poor) {
 			t.Errorf("quorum with %d others: baseline %d, poor %v, want %v", needed, table.baseline, table.poor, want)
 		}
@@ -38,7 +38,7 @@ func TestRandomLossIsRemembered(t *testing.T) {
 		var table paths
 		compare := func(second, third uint64) {
 			table.all = []*path{{id: 2, answered: answered, missed: second}, {id: 3, answered: answered, missed: third}}
-			table.compare(2, poorMargin, func(others ids) bool { return len(others) > 0 })
+			table.compare(2, func(others ids) bool { return len(others) > 0 })
 		}
 		compare(c.earlier, c.earlier)
 		for range c.rounds {

@@ -42,6 +42,8 @@ type progress struct {
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
+	// starved has the rounds for which this node has waited for the CPU, as paths.sent has.
+	starved uint64
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -141,7 +143,7 @@ type Advice struct {
 	// Probe are the nodes to send a probe to.
 	Probe []totem.NodeID
 	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
-	// probes, so that they do not add to a congestion that affects all nodes.
+	// probes or this node is starved, so that they do not add to an overload that affects all nodes.
 	Large bool
 	// Failed have stalled delivery for as long as a dead node does.
 	Failed []totem.NodeID
@@ -150,7 +152,8 @@ type Advice struct {
 // Round evaluates the probes so far. tokenAt is the last token, and candidates are the members, or those of the ring being formed.
 func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) Advice {
 	p, interval := &d.progress, d.cfg.interval()
-	if now.Sub(d.NextRound(now)) > late {
+	lateness := now.Sub(d.NextRound(now))
+	if lateness > late {
 		p.since = now // this node was paused, and has observed nothing
 	}
 	if now >= d.stallsAt() {
@@ -168,7 +171,9 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			path.alive |= 1
 		}
 	}
-	p.roundAt = now
+	if p.roundAt, p.starved = now, p.starved<<1; lateness > queueing {
+		p.starved |= 1
+	}
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	d.findPoorPaths(now, candidates)
@@ -177,27 +182,22 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	d.review(now)
 	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
-	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && p.paths.baseline < suspectMargin, Failed: failed}
+	congested := p.paths.baseline >= suspectMargin || p.starved != 0
+	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && !congested, Failed: failed}
 }
 
-// findPoorPaths compares the paths. While no candidate accounts for a long stall, it lowers the margin, and then also counts
-// queued probes as missed.
+// findPoorPaths compares the paths. While no candidate accounts for a long stall, it also counts queued probes as missed.
+// A starved node does not: on overloaded hosts, some node is always slower than the others by chance. This is the local
+// health of Lifeguard (Dadgar, Phillips and Currey, 2018).
 func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
-	t, patience := &d.progress.paths, d.cfg.patience()
+	p, patience := &d.progress, d.cfg.patience()
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
-	findsCandidate := func(margin int) bool {
-		t.compare(patience, margin, d.quorateWith)
-		return slices.ContainsFunc(t.poor, candidate)
-	}
-	if findsCandidate(poorMargin) {
-		if slices.ContainsFunc(t.poor, func(id totem.NodeID) bool { return candidate(id) && !d.Responds(id) }) {
-			d.progress.explainedAt = now
-		}
-		return
-	}
-	if d.unexplained(now) && !findsCandidate(suspectMargin) {
-		t.countQueued(patience)
-		t.compare(patience, suspectMargin, d.quorateWith)
+	switch p.paths.compare(patience, d.quorateWith); {
+	case slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return candidate(id) && !d.Responds(id) }):
+		p.explainedAt = now
+	case !slices.ContainsFunc(p.paths.poor, candidate) && p.starved == 0 && d.unexplained(now):
+		p.paths.countQueued(patience)
+		p.paths.compare(patience, d.quorateWith)
 	}
 }
 
@@ -340,12 +340,18 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	return silent
 }
 
+// Stall returns how long delivery has been stalled, or 0.
+func (d *Detector) Stall(now clock.Instant) time.Duration {
+	if now < d.stallsAt() {
+		return 0
+	}
+	return now.Sub(d.progress.since)
+}
+
 // Report returns a probe for a node.
 func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.Health {
 	h := wire.Health{Round: round, Uptime: now.Sub(d.quarantine.started), Poor: d.progress.paths.poor, Quarantined: d.quarantine.onProbation()}
-	if now >= d.stallsAt() {
-		h.Stall = now.Sub(d.progress.since)
-	}
+	h.Stall = d.Stall(now)
 	if d.Quarantined(now, to) {
 		h.Flags |= wire.HealthExcluded
 	}
