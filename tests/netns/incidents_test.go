@@ -68,7 +68,9 @@ func (l *incidentLab) endRound(allowed ...string) {
 				}
 				for _, cause := range causes {
 					busy := x.Kind == ipcmsg.IncidentNearMiss && cause == ipcmsg.CausePause
-					if cause != ipcmsg.CauseUnknown && !busy && !slices.Contains(allowed, cause) {
+					// Loss can also end in a quarantine, before the probes have a result.
+					vague := cause == ipcmsg.CauseUnknown || cause == ipcmsg.CauseUnreliable && slices.Contains(allowed, ipcmsg.CausePacketLoss)
+					if !vague && !busy && !slices.Contains(allowed, cause) {
 						l.t.Errorf("%s gives the wrong cause %s: %+v", n.Name, cause, x)
 					}
 				}
@@ -96,6 +98,23 @@ func (l *incidentLab) blackHole(n *Node) {
 }
 
 func (l *incidentLab) waitGone(victim *Node) { l.WaitRing(patience, l.others(victim)...) }
+
+// The token still passes a node whose messages do not, so its last visit says nothing about the outage.
+func TestOutageIncludesTheStall(t *testing.T) {
+	t.Parallel()
+	l := newIncidentLab(t, Options{Transport: UDPU})
+	l.RecordAll(Load{Rate: 50, Size: "3000"})[0].WaitDelivered(100, patience)
+	l.Node(3).DropInbound(DropRule{Percent: 60})
+	l.waitGone(l.Node(3))
+	l.Eventually(patience, func() error {
+		const detection = 1650 + 1980 // token and consensus
+		list, _, err := l.recent(l.Node(1))
+		if !slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return len(x.Left) > 0 && x.Outage >= detection*9/10 }) {
+			return fmt.Errorf("%v: %+v", err, list)
+		}
+		return nil
+	})
+}
 
 // until repeats a check during a fault whose effect is a matter of chance.
 func (l *incidentLab) until(cause string) {
@@ -136,17 +155,15 @@ var causes = []struct {
 		l.SetLink(0, n.ID, true)
 	}},
 	{"loss", ipcmsg.CausePacketLoss, false, func(l *incidentLab, n *Node) {
-		percent := 70.0
-		if l.Opt.Transport != Knet {
-			percent = 88 // no link is taken down, so the ring survives more
+		n.DropInbound(DropRule{Percent: 88}) // an idle ring survives less
+		for _, witness := range l.ours() { // the loss must outlast the probes of each
+			l.Eventually(2*patience, func() error {
+				if list, _, err := l.recent(witness); err != nil || !slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return x.Failure() && !x.Pending }) {
+					return fmt.Errorf("the ring has survived so far: %v", err)
+				}
+				return nil
+			})
 		}
-		n.DropInbound(DropRule{Percent: percent})
-		l.Eventually(2*patience, func() error { // an incident on one node is one on all
-			if list, _, err := l.recent(n); err != nil || !slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return x.Failure() && !x.Pending }) {
-				return fmt.Errorf("the ring has survived so far: %v", err)
-			}
-			return nil
-		})
 		n.DropInbound()
 	}},
 	{"partial partition", ipcmsg.CausePartialPartition, false, func(l *incidentLab, n *Node) {

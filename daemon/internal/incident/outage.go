@@ -177,7 +177,9 @@ func (r *Recorder) explain(o *outage, rec *record, announced []fact, reason srp.
 	}
 	o.facts = addFacts(o.facts, r.lostRelays(o, rec)...)
 	quarantined := r.quarantined(rec)
-	o.facts = addFacts(o.facts, quarantined...)
+	if o.facts = addFacts(o.facts, quarantined...); len(quarantined) > 0 {
+		rec.includeStall(r.env.Detection().Stall)
+	}
 	// After a LEAVE or a withdrawal nobody waits for the token, so a short outage says nothing about the clock.
 	if unexplained && len(announced)+len(quarantined) == 0 && 4*rec.Outage < 3*rec.Basis.Detection {
 		o.facts = addFacts(o.facts, fact{Kind: factFrozen, Node: r.env.Self, Millis: rec.Outage})

@@ -2,6 +2,7 @@ package incident
 
 import (
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -21,6 +22,13 @@ func (r *Recorder) quarantined(rec *record) (facts []fact) {
 		}
 	}
 	return facts
+}
+
+// includeStall extends the outage to the stall that has ended in a quarantine. Tokens may have passed until its end.
+func (rec *record) includeStall(stall time.Duration) {
+	if earlier := stall.Milliseconds() - rec.Outage; earlier > 0 {
+		rec.Time, rec.Outage = rec.Time.Add(-time.Duration(earlier)*time.Millisecond), rec.Outage+earlier
+	}
 }
 
 // notQuarantined returns the former members that the failure detector has not blamed.

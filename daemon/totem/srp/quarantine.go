@@ -145,10 +145,12 @@ type Detection struct {
 	// Silence is the silence_timeout in effect. It is 0 if there are members WithoutSilence.
 	Silence        time.Duration
 	WithoutSilence []totem.NodeID
+	// Stall is how long delivery has been stalled, even if tokens still pass.
+	Stall time.Duration
 }
 
 // Detection returns the state of the failure detector.
 func (m *Machine) Detection() Detection {
 	d := &m.detector
-	return Detection{d.Probations(m.now), d.Isolated(), d.Terms().Applied, d.WithoutOffer()}
+	return Detection{d.Probations(m.now), d.Isolated(), d.Terms().Applied, d.WithoutOffer(), d.Stall(m.now)}
 }
