@@ -55,6 +55,7 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 	for _, k := range traffic {
 		run.Traces = append(run.Traces, k.finishTrace())
 	}
+	s.Pinned = !c.Plan.Impostor && len(s.Faults) == 1 // while the original is unreachable, the clone passes for its restart
 	a.score = c.checkContract(s, run)
 	return c.Judge(), a
 }

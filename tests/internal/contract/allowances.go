@@ -71,9 +71,10 @@ func LongestStall(s faults.Scenario) time.Duration {
 // readmissionTime is a few seconds, after a membership change that the fault has disrupted has timed out.
 func readmissionTime(s faults.Scenario) time.Duration { return s.FailureTimeout() + 5*time.Second }
 
-// impostor reports whether a clone can take over a member's address. It has no trace, and ARP caches outlast it.
+// impostor reports whether a clone can take over a member's address. It then is that member as far as the others can tell,
+// but it has no trace and no quorum device, and the end of the fault is its crash.
 func impostor(s faults.Scenario) bool {
-	return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.SameAddress })
+	return !s.Pinned && slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.SameAddress })
 }
 
 // HealthyMajority reports whether healthy corosync-go nodes have a majority of both nodes and votes, and can probe the

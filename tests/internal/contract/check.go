@@ -24,12 +24,17 @@ type checker struct {
 // continue until the cluster has recovered.
 func Check(s faults.Scenario, run clients.Run) (clients.Score, []Violation) {
 	c := checker{s: s, run: run, score: run.Score(s.Healthy()), healthy: clients.SetOf(s.Healthy()...)}
-	c.commits()
 	c.owners()
+	if HealthyMajority(s) {
+		c.healthyNodes()
+	}
+	if impostor(s) {
+		return c.score, c.found
+	}
+	c.commits()
 	c.earlyEviction()
 	c.readmission()
 	if HealthyMajority(s) {
-		c.healthyNodes()
 		c.stalls()
 		c.probation()
 	}
@@ -48,7 +53,7 @@ func (c *checker) since(at time.Duration) time.Duration {
 
 // commits permits a minority to commit only what it has sent with the token, as plain Totem does.
 func (c *checker) commits() {
-	if c.score.Lost == 0 || impostor(c.s) { // the clone may complete the majority
+	if c.score.Lost == 0 {
 		return
 	}
 	receivers := map[clients.Write][]int{}

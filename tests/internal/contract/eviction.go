@@ -45,9 +45,6 @@ func EarliestEviction(s faults.Scenario) time.Duration {
 
 // earlyEviction demands that both the scenario and the traces justify the first loss of a member or of quorum.
 func (c *checker) earlyEviction() {
-	if impostor(c.s) {
-		return // once the clone has the address, the node has restarted as far as its peers can tell
-	}
 	first, what := Never, ""
 	for i, trace := range c.run.Traces {
 		for _, e := range trace {

@@ -24,7 +24,9 @@ type Scenario struct {
 	Repeats        int
 	Votes          []int  // by node ID - 1; nil is one each
 	Device         string // the algorithm of the quorum device, if there is one
-	Writer         int    // the node, if any, that writes in a closed loop when the faults start; see [WriterLead]
+	// Pinned says that a clone with a member's address cannot take that member's place.
+	Pinned bool
+	Writer int // the node, if any, that writes in a closed loop when the faults start; see [WriterLead]
 }
 
 // Healthy returns the nodes that no fault singles out, in ascending order.
