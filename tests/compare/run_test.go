@@ -55,9 +55,12 @@ func start(t *testing.T, s faults.Scenario, daemon netns.Daemon) *run {
 	args := strings.Fields(fmt.Sprint(s.Nodes, netns.Now(t).Milliseconds(), traffic.Interval.Milliseconds(), traffic.Size,
 		traffic.Burst.Count, traffic.Burst.Size, traffic.State.Count, traffic.State.Size,
 		(writerLead - faults.WriterLead + faults.WriterTime).Milliseconds(), faults.WriterPause.Milliseconds(), faults.WriterSize))
+	var ids []int
 	for _, n := range r.Members() {
 		n.Start()
+		ids = append(ids, n.ID)
 	}
+	r.WaitRing(formTimeout, ids...) // restarts a C daemon that has aborted
 	if s.Transport == netns.Knet {
 		r.waitPathMTU()
 	}
