@@ -99,12 +99,12 @@ func (l *incidentLab) blackHole(n *Node) {
 
 func (l *incidentLab) waitGone(victim *Node) { l.WaitRing(patience, l.others(victim)...) }
 
-// The token still passes a node whose messages do not, so its last visit says nothing about the outage.
+// The token still passes a node that receives no large messages, so its last visit says nothing about the outage.
 func TestOutageIncludesTheStall(t *testing.T) {
 	t.Parallel()
 	l := newIncidentLab(t, Options{Transport: UDPU})
 	l.RecordAll(Load{Rate: 50, Size: "3000"})[0].WaitDelivered(100, patience)
-	l.Node(3).DropInbound(DropRule{Percent: 60})
+	l.blackHole(l.Node(3))
 	l.waitGone(l.Node(3))
 	l.Eventually(patience, func() error {
 		const detection = 1650 + 1980 // token and consensus
