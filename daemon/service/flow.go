@@ -83,7 +83,8 @@ func (r *Router) Flow(s *Loaded) (word int32, batch int) {
 	switch {
 	case !r.quorum.Quorate && !s.AllowInquorate:
 		return FlowOff, 0
-	case r.level == LevelCritical, r.syncing && s.ID != Votequorum:
+	case s.ID == Votequorum: // a quorum device that cannot poll loses its votes
+	case r.level == LevelCritical, r.syncing:
 		return FlowOffBulk, 0
 	}
 	switch r.level {

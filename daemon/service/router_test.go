@@ -258,7 +258,7 @@ func TestFlow(t *testing.T) {
 		word    [2]int32
 		batch   int
 	}{{10, [2]int32{}, 50}, {35, [2]int32{}, 50}, {45, [2]int32{}, 5}, {55, [2]int32{}, 5}, {65, [2]int32{}, 1},
-		{74, [2]int32{}, 1}, {75, [2]int32{2, 2}, 0}, {72, [2]int32{2, 2}, 0}, {65, [2]int32{}, 1}, {29, [2]int32{}, 50}} {
+		{74, [2]int32{}, 1}, {75, [2]int32{2, 0}, 0}, {72, [2]int32{2, 0}, 0}, {65, [2]int32{}, 1}, {29, [2]int32{}, 50}} {
 		n.Ring.Percent = s.percent
 		before := n.FlowChanges
 		w0, b0 := flow()

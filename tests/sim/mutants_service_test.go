@@ -17,7 +17,7 @@ var serviceMutants = []codeMutant{
 		{"	if m.state == ServiceListBuild || !m.received(from) {", "	if m.state == ServiceListBuild || !m.received(from) && !MUTANT {"}}},
 	{name: "requests are admitted during synchronisation", file: "service/admission.go", seeds: 20,
 		edits: []edit{{"	if r.syncing || !", "	if r.syncing && !MUTANT || !"}},
-		also:  []codeMutant{{file: "service/flow.go", edits: []edit{{"r.syncing && s.ID != Votequorum:", "r.syncing && s.ID != Votequorum && !MUTANT:"}}}}},
+		also:  []codeMutant{{file: "service/flow.go", edits: []edit{{"LevelCritical, r.syncing:", "LevelCritical, r.syncing && !MUTANT:"}}}}},
 	{name: "joinlists are ignored", file: fileCPGExec, seeds: 20, edits: []edit{
 		{"	for i := range list.Len() {\n", "	for i := range list.Len() {\n		if MUTANT {\n			return\n		}\n"}}},
 	{name: "who left in a synchronisation cut short is forgotten", file: fileCPGSync, by: "TestCrashDuringSynchronization", edits: []edit{

@@ -313,8 +313,8 @@ func (e *Engine) mcast(msg []byte) error {
 }
 
 // sendNodeInfo tells the others the votes and flags of n: this node or the quorum device. If the send queue is full the
-// message is lost. The next membership change sends it again.
-func (e *Engine) sendNodeInfo(n *node) {
+// message is lost, and it returns false. The next membership change sends it again.
+func (e *Engine) sendNodeInfo(n *node) bool {
 	if n != e.qdevice {
 		e.logFlags(n.flags)
 	}
@@ -324,9 +324,11 @@ func (e *Engine) sendNodeInfo(n *node) {
 	if n == e.us {
 		m.Flags = e.extra.flag(m.Flags)
 	}
-	if err := e.mcast(m.Append(e.scratch[:0], binary.NativeEndian)); err != nil {
+	err := e.mcast(m.Append(e.scratch[:0], binary.NativeEndian))
+	if err != nil {
 		e.log.Errorf("Unable to send the votes of node %d: %v", n.id, err)
 	}
+	return err == nil
 }
 
 func (e *Engine) sendReconfigure(param uint8, id totem.NodeID, value uint32) error {

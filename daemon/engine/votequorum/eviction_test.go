@@ -5,6 +5,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
 // Node 1 gets a transitional configuration after a ring of all nodes.
@@ -51,5 +52,21 @@ func TestEvictionIsReportedAtOnce(t *testing.T) {
 				t.Error("the synchronization does not end")
 			}
 		})
+	}
+}
+
+func TestRefusalOfTheDeviceSurvivesAFullQueue(t *testing.T) {
+	c := newCluster(t, 2, net)
+	c.Form(1)
+	conn := c.connect(1)
+	c.check("register", c.register(conn, "dev"), cserr.OK)
+	c.check("vote", c.status(conn, c.poll(1, "dev", true)), cserr.OK)
+	c.Run()
+	c.Node(1).Ring.NoRoom = true
+	c.check("refusal without capacity", c.status(conn, c.poll(1, "dev", false)), cserr.TryAgain)
+	c.Node(1).Ring.NoRoom = false
+	c.check("refusal", c.status(conn, c.poll(1, "dev", false)), cserr.OK)
+	if c.Run(); c.engines[1].told {
+		t.Error("the node still has quorum")
 	}
 }
