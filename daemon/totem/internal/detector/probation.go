@@ -38,7 +38,8 @@ type record struct {
 	failingSince clock.Instant `handover:"failingSince,optional"`
 	failingUntil clock.Instant `handover:"failingUntil,optional"`
 	evicted      bool          `handover:"evicted,optional"` // and has not returned
-	// attempts counts the merges with the node that have failed since it was last a member.
+	// attempts counts the merges with the node that have failed since it was last a member. Beyond toleratedFailures, it
+	// counts only those that have started a probation.
 	attempts int `handover:"attempts"`
 
 	// probation is the length of the last one. It ends at until, which is 0 afterwards.
@@ -68,6 +69,15 @@ func (r *record) countFailure(c *Config, now, from clock.Instant) {
 		r.failures++
 	}
 	r.failingUntil = now
+}
+
+// relapses counts the evictions before the current one. If probes do not show why its merges fail, it counts the probations.
+func (r *record) relapses() int {
+	evictions := r.evictions
+	if r.evicted {
+		evictions--
+	}
+	return max(evictions, r.attempts-toleratedFailures)
 }
 
 func (h *quarantine) find(id totem.NodeID) *record {
@@ -126,10 +136,10 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	if !d.Replies(r.id) && slices.ContainsFunc(candidates, other) {
 		return
 	}
-	if r.evictions < toleratedEvictions {
+	if earlier := r.relapses(); earlier < toleratedEvictions {
 		r.probation = min(shortProbation, d.cfg.detection())
 	} else {
-		r.probation = min(d.cfg.detection()<<min(r.evictions-toleratedEvictions, 4), d.cfg.longestProbation())
+		r.probation = min(d.cfg.detection()<<min(earlier-toleratedEvictions, 4), d.cfg.longestProbation())
 	}
 	r.until, r.seenAt = now.Add(r.probation), now
 	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery. It is readmitted after responding reliably for %d ms, "+
@@ -154,8 +164,11 @@ func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.Nod
 				r.evictions++
 			}
 		case !doomed && slices.Contains(failed, r.id):
-			if r.attempts++; r.attempts > toleratedFailures {
+			if r.attempts >= toleratedFailures {
 				d.impose(now, r, members)
+			}
+			if r.attempts < toleratedFailures || r.until != 0 {
+				r.attempts++
 			}
 		}
 	}
@@ -176,9 +189,6 @@ func (d *Detector) review(now clock.Instant) {
 			r.until = now.Add(r.probation)
 		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > late: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")
-			if r.attempts > toleratedFailures {
-				r.evictions++ // probes do not show why its merges fail
-			}
 		}
 	}
 	q.records = slices.DeleteFunc(q.records, func(r record) bool {
