@@ -99,6 +99,9 @@ func TestRareContractViolations(t *testing.T) {
 		"a chance verdict beside a C node persists":          1257,
 		"failing merges hide the device's refusal":           1365,
 		"a clique swaps a member for a lossy outsider":       1681,
+		"a full send queue blocks the device's polls":        11499,
+		"failed merges count as a further eviction":          12118,
+		"a C node is dismissed as a recovery ends":           12433,
 	} {
 		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
 			t.Error(name, v)

@@ -43,7 +43,7 @@ func (m *Machine) probeRound() {
 		}
 		m.emit(Output{Kind: Echo, To: id, N: int(round), On: advice.Large})
 		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
-		if m.evicting(id) && !m.order.aru.LT(m.order.lastSeq) {
+		if m.evicting(id) && !m.recovering() && !m.order.aru.LT(m.order.lastSeq) {
 			m.dismiss(id)
 		}
 	}
