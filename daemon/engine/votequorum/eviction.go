@@ -33,6 +33,17 @@ func (e *Engine) reportEviction(a *totem.Absence) {
 	}
 }
 
+// withoutDevice applies the loss of the device's vote at once, because another partition may get it. Upstream waits for its own
+// message or the end of the synchronization, and neither comes while the ring is broken.
+func (e *Engine) withoutDevice() {
+	switch {
+	case e.syncing:
+		e.weigh(e.around)
+	case !e.CRules:
+		e.recalculate(false, false)
+	}
+}
+
 // outvoted reports whether a ring that has formed without this node may have had quorum.
 func (e *Engine) outvoted(a *totem.Absence) bool {
 	if e.twoNode { // each node is quorate alone

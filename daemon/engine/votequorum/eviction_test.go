@@ -55,18 +55,28 @@ func TestEvictionIsReportedAtOnce(t *testing.T) {
 	}
 }
 
-func TestRefusalOfTheDeviceSurvivesAFullQueue(t *testing.T) {
+func TestDeviceVotesWithoutDelivery(t *testing.T) {
 	c := newCluster(t, 2, net)
 	c.Form(1)
-	conn := c.connect(1)
+	conn, e, ring := c.connect(1), c.engines[1], c.Node(1).Ring
 	c.check("register", c.register(conn, "dev"), cserr.OK)
+	ring.NoRoom = true
+	c.check("vote without capacity", c.status(conn, c.poll(1, "dev", true)), cserr.TryAgain)
+	ring.NoRoom = false
 	c.check("vote", c.status(conn, c.poll(1, "dev", true)), cserr.OK)
-	c.Run()
-	c.Node(1).Ring.NoRoom = true
-	c.check("refusal without capacity", c.status(conn, c.poll(1, "dev", false)), cserr.TryAgain)
-	c.Node(1).Ring.NoRoom = false
-	c.check("refusal", c.status(conn, c.poll(1, "dev", false)), cserr.OK)
-	if c.Run(); c.engines[1].told {
-		t.Error("the node still has quorum")
+	if c.Run(); !e.told {
+		t.Error("the repeated vote gives no quorum")
 	}
+	c.check("refusal", c.status(conn, c.poll(1, "dev", false)), cserr.OK)
+	if e.told {
+		t.Error("the refusal waits for a message")
+	}
+	c.check("vote", c.status(conn, c.poll(1, "dev", true)), cserr.OK)
+	c.check("refusal", c.status(conn, c.poll(1, "dev", false)), cserr.OK)
+	c.Node(1).Router.WatchQuorum(func(q service.QuorumState) {
+		if q.Quorate {
+			t.Error("the message about a withdrawn vote gives quorum")
+		}
+	})
+	c.Run()
 }

@@ -52,6 +52,11 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 		n.state = stateDead
 	}
 	old := *n
+	if n == e.us && !e.CRules {
+		// This message may have waited through a membership change, and would restore a vote that the device has withdrawn.
+		const polled = ipcmsg.VotequorumNodeQdeviceAlive | ipcmsg.VotequorumNodeQdeviceCastVote
+		m.Flags = m.Flags&^polled | n.flags&polled
+	}
 	n.flags, n.votes, n.state = m.Flags, m.Votes, stateMember
 	e.extraInfoFlag(n)
 	allowDecrease, byNodes := false, false

@@ -290,12 +290,12 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	old := e.us.flags
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive, true)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, m.CastVote)
-	if e.us.flags != old && !e.sendNodeInfo(e.us) {
+	if e.us.flags != old && !e.sendNodeInfo(e.us) && m.CastVote {
 		e.us.flags = old // quorum follows the message, so the next poll must send it
 		return cserr.TryAgain
 	}
-	if e.syncing && !m.CastVote { // failing merges can keep the synchronization from ending
-		e.weigh(e.around)
+	if !m.CastVote && (e.syncing || e.us.flags != old) {
+		e.withoutDevice()
 	}
 	e.qdeviceTimer.start(e.api, e.qdeviceTimeout, e.qdeviceExpired)
 	e.waitForPoll = false

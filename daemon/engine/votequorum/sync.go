@@ -121,5 +121,6 @@ func (e *Engine) qdeviceExpired() {
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive|ipcmsg.VotequorumNodeQdeviceCastVote, false)
 	e.log.Infof("lost contact with quorum device %s", e.qdeviceName)
 	e.sendNodeInfo(e.us)
+	e.withoutDevice()
 	e.waitForPoll = false
 }
