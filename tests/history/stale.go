@@ -38,7 +38,10 @@ func (c *quorumChecker) early(v *voter, i int) bool {
 		}
 	}
 	isolated := c.rules.Silence > 0 && v.t.Steps[i].NoToken >= c.rules.Silence
-	if !c.rules.splits() && !c.rules.Removed && !c.rules.Replaced && !isolated && !c.parted(v, i) && !c.absent(v, i) {
+	// A minority has its quorum from the device, which may prefer another partition at any time.
+	own, total := c.rules.weigh(v.t.Steps[v.told].Nodes)
+	borrowed := c.rules.DeviceVotes > 0 && 2*own <= total-c.rules.DeviceVotes
+	if !borrowed && !c.rules.splits() && !c.rules.Removed && !c.rules.Replaced && !isolated && !c.parted(v, i) && !c.absent(v, i) {
 		c.fail(Steady, []string{v.t.at(v.told), v.t.at(i)}, "quorum is lost, but all are there")
 	}
 	return true
