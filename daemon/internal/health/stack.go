@@ -17,6 +17,7 @@ type stack struct {
 	// sbdTimeout is 0 unless sbd is in use without a disk. With one, sbd keeps feeding the watchdog while it can read the disk.
 	sbdTimeout time.Duration
 	sbdFile    string
+	sbdRuns    bool
 	pacemaker  cib
 	// serviceDevice says that fence.conf has a device, and otherDevice that dlm_controld or CMAN has one.
 	serviceDevice, otherDevice bool
@@ -26,6 +27,9 @@ var (
 	sbdDisk    = regexp.MustCompile(`(?m)^\s*(SBD_DEVICE=["' ]*/|SBD_OPTS=.*-d\s*/)`)
 	deviceLine = regexp.MustCompile(`(?m)^\s*(device|fence_all|<fencedevice)\b`)
 )
+
+// powerlessAgents cannot stop a live node.
+var powerlessAgents = []string{"fence_watchdog", "fence_kdump", "fence_heuristics_ping", "fence_dummy", "null"}
 
 // readStack examines the files under root. previous saves parsing an unchanged CIB.
 func readStack(root string, previous cib) stack {
@@ -41,7 +45,8 @@ func readStack(root string, previous cib) stack {
 		serviceDevice: matches("etc/corosync/fence.conf", deviceLine),
 		otherDevice:   matches("etc/dlm/dlm.conf", deviceLine) || matches("etc/cluster/cluster.conf", deviceLine),
 	}
-	if timeout, file := watchdog(root); timeout != 0 && !matches(file, sbdDisk) {
+	timeout, file := watchdog(root)
+	if s.sbdRuns = timeout != 0; s.sbdRuns && !matches(file, sbdDisk) {
 		s.sbdTimeout, s.sbdFile = timeout, file
 	}
 	return s
@@ -54,7 +59,7 @@ func (s *stack) fencingGap(fenceService bool) string {
 		return "Proxmox VE fences only a node that has lost quorum"
 	case s.sbdTimeout != 0:
 		return "sbd without a disk cannot choose between two quorate partitions"
-	case s.pacemaker.device && !s.pacemaker.disabled:
+	case (s.pacemaker.device || s.pacemaker.sbdDevice && s.sbdRuns) && !s.pacemaker.disabled:
 		return ""
 	case s.pacemaker.resources: // it waits for no other fencer
 		return "Pacemaker has no fence device, or its fencing is disabled"
@@ -66,12 +71,14 @@ func (s *stack) fencingGap(fenceService bool) string {
 
 // cib is the part of Pacemaker's configuration that concerns fencing.
 type cib struct {
-	modified                    time.Time
-	resources, device, disabled bool
+	modified            time.Time
+	resources, disabled bool
+	// sbdDevice works only while sbd runs, and device is any other.
+	device, sbdDevice bool
 	// takeover is stonith-watchdog-timeout. A negative one stands for twice the timeout of sbd.
 	takeover time.Duration
-	// inDevice is set within a resource that can stop a live node, unless that resource is disabled.
-	inDevice bool
+	// agent is set within a resource that can stop a live node, unless that resource is disabled.
+	agent string
 }
 
 func readCIB(path string, previous cib) (c cib) {
@@ -95,7 +102,8 @@ func readCIB(path string, previous cib) (c cib) {
 			c.add(element)
 		case xml.EndElement:
 			if name := element.Name.Local; name == "primitive" || name == "template" {
-				c.device, c.inDevice = c.device || c.inDevice, false
+				sbd := c.agent == "fence_sbd" || c.agent == "external/sbd"
+				c.device, c.sbdDevice, c.agent = c.device || c.agent != "" && !sbd, c.sbdDevice || sbd, ""
 			}
 		}
 	}
@@ -109,9 +117,13 @@ func (c *cib) add(element xml.StartElement) {
 	switch cmp.Or(attr["name"], element.Name.Local) {
 	case "primitive", "template":
 		c.resources = true
-		c.inDevice = attr["class"] == "stonith" && !slices.Contains([]string{"fence_watchdog", "fence_kdump", "fence_heuristics_ping"}, attr["type"])
+		if attr["class"] == "stonith" && !slices.Contains(powerlessAgents, attr["type"]) {
+			c.agent = attr["type"]
+		}
 	case "target-role":
-		c.inDevice = c.inDevice && attr["value"] != "stopped"
+		if attr["value"] == "stopped" {
+			c.agent = ""
+		}
 	case "stonith-watchdog-timeout", "fencing-watchdog-timeout":
 		c.takeover = pacemakerDuration(attr["value"])
 	case "stonith-enabled", "fencing-enabled":

@@ -31,7 +31,8 @@ func hostWith(t *testing.T, files map[string]string) string {
 }
 
 func TestQuorumAdviceFollowsFencing(t *testing.T) {
-	const cibFile, device = "var/lib/pacemaker/cib/cib.xml", `<primitive class="stonith" type="fence_sbd"/>`
+	const cibFile, device = "var/lib/pacemaker/cib/cib.xml", `<primitive class="stonith" type="fence_ipmilan"/>`
+	const sbdDevice = `<primitive class="stonith" type="fence_sbd"/>`
 	type files = map[string]string
 	for name, x := range map[string]struct {
 		files  files
@@ -40,12 +41,14 @@ func TestQuorumAdviceFollowsFencing(t *testing.T) {
 		"nothing":             {nil, false},
 		"Proxmox VE":          {files{"etc/pve/x": "", "etc/corosync/fence.conf": "device {"}, false},
 		"watchdog-only sbd":   {files{"run/sbd.pid": "", "etc/default/sbd": "#SBD_DEVICE=/dev/a\nSBD_DEVICE=\"\"", cibFile: device}, false},
-		"sbd with a disk":     {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`, cibFile: device}, true},
+		"sbd with a disk":     {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`, cibFile: sbdDevice}, true},
+		"sbd is not enabled":  {files{"etc/default/sbd": `SBD_DEVICE="/dev/a"`, cibFile: sbdDevice}, false},
+		"fence_dummy":         {files{cibFile: `<primitive class="stonith" type="fence_dummy"/>`}, false},
 		"unused disk":         {files{"run/sbd.pid": "", "etc/default/sbd": `SBD_DEVICE="/dev/a"`}, false},
 		"fencing disabled":    {files{cibFile: `<nvpair value="False" name="stonith-enabled"/>` + device}, false},
 		"fence_watchdog":      {files{cibFile: `<primitive class="stonith" type="fence_watchdog"/>`}, false},
 		"fence_kdump":         {files{cibFile: `<primitive class="stonith" type="fence_kdump"/>`}, false},
-		"stopped device":      {files{cibFile: `<primitive class="stonith"><nvpair name="target-role" value="Stopped"/></primitive>`}, false},
+		"stopped device":      {files{cibFile: `<primitive class="stonith" type="fence_apc"><nvpair name="target-role" value="Stopped"/></primitive>`}, false},
 		"stopped resource":    {files{cibFile: device + `<primitive class="ocf"><nvpair name="target-role" value="Stopped"/></primitive>`}, true},
 		"fencing service":     {files{"etc/corosync/fence.conf": "device {", cibFile: "<cib><dama"}, true},
 		"service, but not HA": {files{"etc/corosync/fence.conf": "device {", cibFile: `<primitive class="ocf"/>`}, false},

@@ -16,18 +16,8 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 		return nil
 	}
 	if options := optionsThatNeedFencing(db, votes); options != "" && gap != "" {
-		advice := "While all nodes are up, remove " + options + "."
-		if options != "two_node" {
-			advice += " That takes effect when you restart each node."
-		}
-		if votes%2 == 0 {
-			advice += " " + s.tieBreakerAdvice()
-		}
-		if !s.proxmox {
-			advice += " To keep the setting, configure and enable a fence device: a power switch, or sbd with a shared disk."
-		}
 		list = append(list, finding{"unsafe-quorum", options + " is set, but " + gap,
-			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", advice})
+			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", s.removalAdvice(options, votes)})
 	}
 	if votes%2 == 0 && !anyOn(db, "quorum.two_node") && !hasTieBreaker(db) {
 		advice := s.tieBreakerAdvice()
@@ -65,6 +55,29 @@ func optionsThatNeedFencing(db *icmap.Map, votes uint32) string {
 		options = append(options, "allow_downscale")
 	}
 	return strings.Join(options, " with ")
+}
+
+// removalAdvice says how to give up options that need fencing, or how to get it.
+func (s *stack) removalAdvice(options string, votes uint32) string {
+	advice := "While all nodes are up, remove " + options + "."
+	if s.proxmox {
+		advice = "While all nodes are up, remove " + options + " from /etc/pve/corosync.conf, and raise config_version."
+	}
+	if options != "two_node" {
+		advice += " That takes effect when you restart each node."
+	}
+	if votes%2 == 0 {
+		advice += " " + s.tieBreakerAdvice()
+	}
+	switch {
+	case s.proxmox && votes == 2:
+		return advice + " Keep HA disarmed until then, because the failure of one node would reset the other."
+	case s.proxmox:
+		return advice
+	case s.sbdTimeout != 0:
+		return advice + " To keep the setting, give sbd a shared disk, or replace sbd with a power switch."
+	}
+	return advice + " To keep the setting, configure and enable a fence device: a power switch, or sbd with a shared disk."
 }
 
 func (s *stack) tieBreakerAdvice() string {
