@@ -28,7 +28,7 @@ func (r *Recorder) Quorum(quorate bool) {
 	case q.quorate:
 		rec := r.newRecord(ipcmsg.IncidentQuorumLoss, r.env.Turns.Now(), 0)
 		// It is explained by the changes that ended the rings in [From, To). Quorum may be given up before the next ring forms.
-		if rec.Basis.From = q.ring; !r.env.Progress().Forming {
+		if rec.Basis.From = q.ring; !r.env.Progress().Forming && len(r.left) == 0 {
 			rec.Basis.To = r.ring.Seq
 		}
 		q.quorate, q.loss = false, rec
