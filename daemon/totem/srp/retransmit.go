@@ -65,6 +65,7 @@ func (m *Machine) tokenMissing() {
 	for i := range m.outputs[before:] {
 		m.outputs[before+i].Again = true
 	}
+	m.repeatInstalled()
 	if m.cfg.Adapt && m.members.state == Operational && m.hasMessages() && !m.timers.running(timerCancel) {
 		m.postponeCancel()
 	}
