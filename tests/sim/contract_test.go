@@ -3,6 +3,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -92,6 +93,28 @@ func TestOutagesInTurnCauseNoProbation(t *testing.T) {
 	})
 }
 
+// No node's own fault lasts for token + consensus, but together they stall the ring for longer.
+func TestFaultsOfTwoNodesDoNotAddUp(t *testing.T) {
+	t.Parallel()
+	const s = time.Second
+	type outage struct {
+		node     int
+		from, to time.Duration
+	}
+	for _, outages := range [][]outage{{{2, 0, 6 * s}, {3, 4 * s, 10 * s}}, {{3, 0, 6 * s}, {1, 4 * s, 10 * s}}} {
+		scenario(t, onKnet(3), func(c *Cluster) {
+			for _, o := range outages {
+				c.world.After(o.from, func() { c.cutAll(c.hosts[o.node-1], true, true, true) })
+				c.world.After(o.to, func() { c.cutAll(c.hosts[o.node-1], true, true, false) })
+			}
+			shrunk := func(h *host) bool { return len(h.proc.node.Driver().Members()) < len(c.hosts) }
+			if c.runUntil(20*s, func() bool { return slices.ContainsFunc(c.hosts, shrunk) }) {
+				t.Errorf("%v: %s", outages, c.states())
+			}
+		})
+	}
+}
+
 func TestRareContractViolations(t *testing.T) {
 	t.Parallel()
 	for name, seed := range map[string]uint64{
@@ -102,6 +125,10 @@ func TestRareContractViolations(t *testing.T) {
 		"a full send queue blocks the device's polls":        11499,
 		"failed merges count as a further eviction":          12118,
 		"a C node is dismissed as a recovery ends":           12433,
+		"an old message restores the device's vote":          17114,
+		"a paced node inherits the stall of an evicted one":  15421,
+		"the device refuses a node that has no ring":         15885,
+		"only one member learns that the ring is installed":  19577,
 	} {
 		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
 			t.Error(name, v)

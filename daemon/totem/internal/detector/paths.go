@@ -36,6 +36,8 @@ type path struct {
 	// queued has the probes that took much longer than the shortest, and stalled those that took chargeAfter longer.
 	queued, stalled uint64
 	shortest        time.Duration
+	// repliedAt is the last reply in time, and excusedAt the last one while another node was the cause of a stall.
+	repliedAt, excusedAt clock.Instant
 
 	report     wire.Health
 	reportedAt clock.Instant
@@ -105,12 +107,29 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 		return
 	}
 	took := now.Sub(t.sentAt[round%Rounds])
-	p.answered, p.shortest = p.answered|probe, min(cmp.Or(p.shortest, took), took)
+	p.answered, p.shortest, p.repliedAt = p.answered|probe, min(cmp.Or(p.shortest, took), took), now
 	if took > p.shortest+queueing {
 		p.queued |= probe
 	}
 	if took > p.shortest+chargeAfter {
 		p.stalled |= probe
+	}
+}
+
+// excuse keeps the time for which one candidate is silent or poor from counting against those that respond. Otherwise two faults
+// that the timeouts tolerate would add up to an eviction, and one eviction would hasten the next.
+func (t *paths) excuse(patience int, candidates []totem.NodeID) {
+	var silent, poor bool
+	for _, p := range t.all {
+		if slices.Contains(candidates, p.id) {
+			silent = silent || p.answered&latest(patience+1) == 0 && p.missed != 0
+			poor = poor || slices.Contains(t.poor, p.id)
+		}
+	}
+	for _, p := range t.all {
+		if p.missed&latest(2*patience) == 0 && (silent || poor && !slices.Contains(t.poor, p.id)) {
+			p.excusedAt = p.repliedAt
+		}
 	}
 }
 

@@ -176,6 +176,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
+	p.paths.excuse(d.cfg.patience(), candidates)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -284,19 +285,20 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		r.blame(now, p.since)
-		overdue := p.paths.failsAfter(now, path, p.since.Add(d.cfg.detection()))
-		if !overdue && !p.paths.failsAfter(now, path, max(p.at, p.since).Add(d.cfg.Token)) {
+		since := max(p.since, path.excusedAt)
+		r.blame(now, since)
+		overdue := p.paths.failsAfter(now, path, since.Add(d.cfg.detection()))
+		if !overdue && !p.paths.failsAfter(now, path, max(p.at, since).Add(d.cfg.Token)) {
 			continue
 		}
-		r.countFailure(&d.cfg, now, p.since)
+		r.countFailure(&d.cfg, now, since)
 		// A node that is simply dead needs no quarantine.
 		if overdue && path.alive&latest(int(d.cfg.Consensus/d.cfg.interval())) != 0 ||
 			r.failures > toleratedFailures && p.paths.failsAfter(now, path, r.failingSince.Add(d.cfg.detection())) {
 			d.impose(now, r, candidates)
 		}
 		failingAt := min(r.blamedAt, cmp.Or(path.reportedAt, now))
-		if overdue && stall >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+		if overdue && now.Sub(since) >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
 			failed = append(failed, id)
 		}
 	}
@@ -323,12 +325,13 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier
 		}
 	}
-	if now < d.stallsAt() || now.Sub(since) < d.cfg.detection()+grace/2 || d.cfg.Quorate == nil {
+	limit := d.cfg.detection() + grace/2
+	if now < d.stallsAt() || now.Sub(since) < limit || d.cfg.Quorate == nil {
 		return nil
 	}
 	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
 		p := d.progress.paths.find(id)
-		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil {
+		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
 			return true
 		}
 		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
