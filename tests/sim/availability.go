@@ -91,6 +91,10 @@ func (c *Cluster) checkContract(s faults.Scenario, run clients.Run) clients.Scor
 	}
 	score, violations := contract.Check(s, run)
 	c.log(nil, "score", "%v", score)
+	if len(violations) > 0 && c.Plan.Impostor && len(s.CNodes) > 0 && !worseThanC(s, score) {
+		c.excused["contract"]++
+		violations = nil
+	}
 	for _, v := range violations {
 		c.violate(v.Rule, "%s | %v | %v", v.Text, s, score)
 	}
@@ -102,6 +106,17 @@ func (c *Cluster) checkContract(s faults.Scenario, run clients.Run) clients.Scor
 	c.faults["score: two owners"] += score.Owners.Len()
 	c.faults["score: hosts reset"] += score.Resets.Hosts().Len()
 	return score
+}
+
+// worseThanC repeats a mixed scenario with C's rules on all nodes, which are the only measure once a C node has taken a clone
+// for a member. It ignores the time stalled.
+func worseThanC(s faults.Scenario, score clients.Score) bool {
+	if len(s.CNodes) == s.Nodes {
+		return false
+	}
+	s.CNodes = slices.Sorted(slices.Values(slices.Concat(s.Healthy(), s.Faulty())))
+	_, upstream := runScenario(s, Options{LogLevel: -1})
+	return slices.ContainsFunc(score.WorseThan(upstream.score), func(c clients.Criterion) bool { return c != clients.TimeStalled })
 }
 
 // drain waits until the messages that have piled up in the send queues are delivered. At the lowest pacing rate, a
