@@ -3,7 +3,6 @@
 package sim
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -93,25 +92,24 @@ func TestOutagesInTurnCauseNoProbation(t *testing.T) {
 	})
 }
 
-// No node's own fault lasts for token + consensus, but together they stall the ring for longer.
+// One node holds up delivery for nearly token + consensus. Before the ring has caught up, another pauses for less than token.
 func TestFaultsOfTwoNodesDoNotAddUp(t *testing.T) {
 	t.Parallel()
-	const s = time.Second
-	type outage struct {
-		node     int
-		from, to time.Duration
-	}
-	for _, outages := range [][]outage{{{2, 0, 6 * s}, {3, 4 * s, 10 * s}}, {{3, 0, 6 * s}, {1, 4 * s, 10 * s}}} {
-		scenario(t, onKnet(3), func(c *Cluster) {
-			for _, o := range outages {
-				c.world.After(o.from, func() { c.cutAll(c.hosts[o.node-1], true, true, true) })
-				c.world.After(o.to, func() { c.cutAll(c.hosts[o.node-1], true, true, false) })
-			}
-			shrunk := func(h *host) bool { return len(h.proc.node.Driver().Members()) < len(c.hosts) }
-			if c.runUntil(20*s, func() bool { return slices.ContainsFunc(c.hosts, shrunk) }) {
-				t.Errorf("%v: %s", outages, c.states())
-			}
-		})
+	for seed := range uint64(4) {
+		s := fiveMinutes(seed, 5, 60_000, fault.Fault{Kind: fault.Narrow, Node: 2, BitsPerSecond: 256_000, Delay: time.Second})
+		c := New(seed, scenarioPlan(s), Options{LogLevel: -1})
+		c.Start()
+		c.runUntil(c.bound(), c.formed)
+		c.startTraffic(s.Traffic)
+		first := c.startLasting(s.Faults)
+		c.run(s.FailureTimeout() - time.Second)
+		first.end()
+		second := c.startLasting([]fault.Fault{{Kind: fault.Pause, Node: 4}})
+		c.run(s.TokenTimeout() * 2 / 3)
+		second.end()
+		if c.runUntil(s.FailureTimeout(), func() bool { return len(c.hosts[0].proc.node.Driver().Members()) < s.Nodes }) {
+			t.Errorf("seed %d: %s", seed, c.states())
+		}
 	}
 }
 
