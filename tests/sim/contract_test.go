@@ -127,6 +127,7 @@ func TestRareContractViolations(t *testing.T) {
 		"a paced node inherits the stall of an evicted one":  15421,
 		"the device refuses a node that has no ring":         15885,
 		"only one member learns that the ring is installed":  19577,
+		"C nodes keep cutting a probation short":             700,
 	} {
 		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
 			t.Error(name, v)

@@ -38,9 +38,10 @@ type record struct {
 	failingSince clock.Instant `handover:"failingSince,optional"`
 	failingUntil clock.Instant `handover:"failingUntil,optional"`
 	evicted      bool          `handover:"evicted,optional"` // and has not returned
-	// attempts counts the merges with the node that have failed since it was last a member. Beyond toleratedFailures, it
-	// counts only those that have started a probation.
+	// attempts counts the merges with the node that have failed since it was last a member, and served the probations
+	// that it has completed since then.
 	attempts int `handover:"attempts"`
+	served   int `handover:"-"`
 
 	// probation is the length of the last one. It ends at until, which is 0 afterwards.
 	probation time.Duration `handover:"probation"`
@@ -77,7 +78,7 @@ func (r *record) relapses() int {
 	if r.evicted {
 		evictions--
 	}
-	return max(evictions, r.attempts-toleratedFailures)
+	return max(evictions, r.served)
 }
 
 func (h *quarantine) find(id totem.NodeID) *record {
@@ -157,18 +158,15 @@ func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.Nod
 			if r.evicted {
 				r.failingUntil = now
 			}
-			r.attempts, r.evicted = 0, false
+			r.attempts, r.served, r.evicted = 0, 0, false
 		case was:
 			// It also leaves the ring of this node when this node is the one at fault.
 			if r.evicted = r.until != 0 || r.chargedAt > d.progress.since; r.evicted {
 				r.evictions++
 			}
 		case !doomed && slices.Contains(failed, r.id):
-			if r.attempts >= toleratedFailures {
+			if r.attempts++; r.attempts > toleratedFailures {
 				d.impose(now, r, members)
-			}
-			if r.attempts < toleratedFailures || r.until != 0 {
-				r.attempts++
 			}
 		}
 	}
@@ -189,6 +187,7 @@ func (d *Detector) review(now clock.Instant) {
 			r.until = now.Add(r.probation)
 		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > late: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")
+			r.served++
 		}
 	}
 	q.records = slices.DeleteFunc(q.records, func(r record) bool {
