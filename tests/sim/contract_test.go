@@ -113,6 +113,25 @@ func TestFaultsOfTwoNodesDoNotAddUp(t *testing.T) {
 	}
 }
 
+// The clients send more than the window carries, so the ring is stalled for longer than token + consensus without any fault.
+func TestShortPauseDuringABacklog(t *testing.T) {
+	t.Parallel()
+	s := fiveMinutes(1, 5, 100_000, fault.Fault{Kind: fault.Pause, Node: 4})
+	p := scenarioPlan(s)
+	p.Transport, p.WindowSize, p.MaxMessages, p.Calm.Delay = "udpu", 10, 1, 40*time.Millisecond
+	c := New(s.Seed, p, Options{LogLevel: -1})
+	c.Start()
+	c.runUntil(c.bound(), c.formed)
+	c.startTraffic(s.Traffic)
+	c.run(2 * s.FailureTimeout())
+	before, pause := c.configurations, c.startLasting(s.Faults)
+	c.run(s.TokenTimeout() * 2 / 3)
+	pause.end()
+	if c.run(s.FailureTimeout()); c.configurations != before {
+		t.Error(c.states())
+	}
+}
+
 func TestRareContractViolations(t *testing.T) {
 	t.Parallel()
 	for name, seed := range map[string]uint64{

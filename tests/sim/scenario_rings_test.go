@@ -158,6 +158,7 @@ func TestFailuresOfAnotherRing(t *testing.T) {
 			if !c.runUntil(p.Bound(), c.formed) {
 				t.Fatalf("no common ring: %s", c.states())
 			}
+			c.run(10 * time.Second) // a series of failures would put node 1 into quarantine, where it sends no JOINs
 		}
 	})
 }

@@ -36,7 +36,7 @@ type path struct {
 	// queued has the probes that took much longer than the shortest, and stalled those that took chargeAfter longer.
 	queued, stalled uint64
 	shortest        time.Duration
-	// repliedAt is the last reply in time, and excusedAt the last one while another node was the cause of a stall.
+	// repliedAt is the last reply in time, and excusedAt the last one at which a stall had another cause.
 	repliedAt, excusedAt clock.Instant
 
 	report     wire.Health
@@ -116,8 +116,8 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 	}
 }
 
-// excuse keeps the time for which one candidate is silent or poor from counting against those that respond. Otherwise two faults
-// that the timeouts tolerate would add up to an eviction, and one eviction would hasten the next.
+// excuse keeps a stall from counting against the nodes that respond, while another candidate is silent or poor, or once they have
+// responded promptly for long. Otherwise a short fault during another one, or during a backlog, would end in an eviction.
 func (t *paths) excuse(patience int, candidates []totem.NodeID) {
 	var silent, poor bool
 	for _, p := range t.all {
@@ -127,7 +127,8 @@ func (t *paths) excuse(patience int, candidates []totem.NodeID) {
 		}
 	}
 	for _, p := range t.all {
-		if p.missed&latest(2*patience) == 0 && (silent || poor && !slices.Contains(t.poor, p.id)) {
+		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.OnesCount64(p.sent) >= min(3*patience, window)
+		if prompt || p.missed&latest(2*patience) == 0 && (silent || poor && !slices.Contains(t.poor, p.id)) {
 			p.excusedAt = p.repliedAt
 		}
 	}
