@@ -188,8 +188,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 }
 
 // findPoorPaths compares the paths. While no candidate accounts for a long stall, it also counts queued probes as missed.
-// A starved node does not: on overloaded hosts, some node is always slower than the others by chance. This is the local
-// health of Lifeguard (Dadgar, Phillips and Currey, 2018).
+// A starved node does not: on overloaded hosts, some node is always slower than the others by chance.
 func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
 	p, patience := &d.progress, d.cfg.patience()
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
