@@ -156,7 +156,7 @@ var causes = []struct {
 	}},
 	{"loss", ipcmsg.CausePacketLoss, false, func(l *incidentLab, n *Node) {
 		n.DropInbound(DropRule{Percent: 88}) // an idle ring survives less
-		for _, witness := range l.ours() { // the loss must outlast the probes of each
+		for _, witness := range l.ours() {   // the loss must outlast the probes of each
 			l.Eventually(2*patience, func() error {
 				if list, _, err := l.recent(witness); err != nil || !slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return x.Failure() && !x.Pending }) {
 					return fmt.Errorf("the ring has survived so far: %v", err)
