@@ -89,14 +89,14 @@ sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 sim-config: ## configuration transactions under faults: ten in each of SEEDS (default 1000) simulated clusters, or replay SEED=x
 	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/confsync
 
-chaos: ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
+chaos: modules ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
 	$(GO) test -tags system,long -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns
 
-soak: ## replicated services under overlapping faults, checked for linearizability: five clusters in parallel for DURATION, SEED=x to repeat
+soak: modules ## replicated services under overlapping faults, checked for linearizability: five clusters in parallel for DURATION, SEED=x to repeat
 	DURATION=$(or $(DURATION),10m) $(GO) test -tags cluster,long -count=1 -timeout 0 -parallel 5 -v -run 'TestLinearizable$$' ./tests/replication
 
 # Without a package argument, go test prints each result as it arrives.
-compare: ## lasting and passing faults on real clusters; lists where corosync-go is worse than the C daemon: SEEDS=n scenarios from seed FIRST, or SEED=x,y (JOBS=n at once; ROUNDS=n repeats; PUBLISH=1: write docs/comparison.md)
+compare: modules ## lasting and passing faults on real clusters; lists where corosync-go is worse than the C daemon: SEEDS=n scenarios from seed FIRST, or SEED=x,y (JOBS=n at once; ROUNDS=n repeats; PUBLISH=1: write docs/comparison.md)
 	COROSYNC_TEST_ARTIFACTS='$(abspath $(or $(COROSYNC_TEST_ARTIFACTS),$(BUILDDIR)/compare))' \
 	  $(GO) test -C tests/compare -tags system -count=1 -timeout 0 $(if $(V),-v) -run '^TestCompare$$' -seeds $(or $(SEEDS),100) -first $(or $(FIRST),1) -seed '$(SEED)' \
 	  $(if $(JOBS),-jobs $(JOBS)) $(if $(ROUNDS),-rounds $(ROUNDS)) $(if $(PUBLISH),-page '$(abspath docs/comparison.md)')
