@@ -1,6 +1,7 @@
 package knet
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -141,7 +142,7 @@ func (h *Handle) sendPending() {
 		return
 	}
 	h.update()
-	h.transmit(h.relay.pending)
+	h.transmitHops(h.relay.pending)
 	clear(h.relay.pending)
 	h.relay.pending = h.relay.pending[:0]
 }
@@ -156,9 +157,25 @@ func (h *Handle) sendRelayed(messages []Message) {
 			}
 		}
 	}
-	h.transmit(batch)
+	h.transmitHops(batch)
 	clear(batch)
 	h.relay.batch = batch[:0]
+}
+
+// transmitHops also uses the direct links that this node's own messages avoid. At the end of an outage, two nodes can choose
+// each other as their relay, and would then drop each other's messages.
+func (h *Handle) transmitHops(hops []Message) {
+	r := &h.routes
+	own := len(r.links)
+	for _, n := range h.relay.active {
+		if slices.ContainsFunc(hops, func(m Message) bool { return m.To == n.ID }) {
+			r.links = h.set.Policy.carriers(r.links, n, r.turn)
+		}
+	}
+	r.fit()
+	h.transmit(hops)
+	r.links = r.links[:own]
+	r.fit()
 }
 
 // receiveRelayed takes a message on a relay channel from a neighbour. It reports whether the message is for the handler.
@@ -169,6 +186,11 @@ func (h *Handle) receiveRelayed(from *host, head *packet.DataHeader, message []b
 	case !h.relay.enabled:
 	case peer == nil || peer == from: // the nodelists may differ during a reload, which is no fault of the neighbour
 	case head.Channel == packet.RelayData|packet.Forwarded:
+		for _, l := range peer.links {
+			if l != nil && l.live.LastResort() { // the peer has found a relay, but this node may have none
+				l.live.Prolong(h.in.now)
+			}
+		}
 		return true
 	case head.Channel&packet.Forwarded == 0:
 		if peer.relays {

@@ -148,3 +148,19 @@ func TestRelayIsFoundBesideDeadHosts(t *testing.T) {
 		}
 	}
 }
+
+// Node 2 still avoids its repaired path to node 3, which is now the only one.
+func TestRelayForwardsDuringItsOwnHoldTime(t *testing.T) {
+	w := relayWorld(t, 3, nil)
+	a, b := w.nodes[0], w.nodes[1]
+	w.cut([2]byte{2, 3})
+	b.Send([]Message{{To: 3, Data: []byte("lost"), Again: true}})
+	w.RunFor(310 * time.Millisecond)
+	w.cut([2]byte{1, 3})
+	a.queueRelayed(2, 3, packet.RelayData, []byte("forwarded"))
+	a.sendPending()
+	if w.RunFor(time.Millisecond); b.Relay(3) != 1 {
+		t.Fatalf("the relay of node 2 is %d", b.Relay(3))
+	}
+	w.nodes[2].expect("forwarded")
+}

@@ -64,7 +64,6 @@ func (h *Handle) update() {
 	r.turn++
 	clear(r.links)
 	r.links = r.links[:0]
-	r.size, r.zstd = packet.MaxMessage, true
 	h.relay.active = h.relay.active[:0]
 	for _, n := range h.hosts {
 		if n.via() != 0 {
@@ -73,16 +72,22 @@ func (h *Handle) update() {
 		}
 		r.links = h.set.Policy.carriers(r.links, n, r.turn)
 	}
-	for _, l := range r.links {
-		r.size = min(r.size, l.mtu.Payload())
-		r.zstd = r.zstd && l.host.zstd
-	}
+	r.fit()
 	n := packet.DataLen + r.size
 	if h.crypt.active != nil {
 		n += h.crypt.active.Overhead(n)
 	}
 	r.whole = min(net.MaxSegments, max(net.MaxSegmentsBytes/n, 1)) * r.size
 	r.whole *= max(packet.MaxMessage/r.whole, 1)
+}
+
+// fit chooses the fragment size and the compression that suit all links.
+func (r *routes) fit() {
+	r.size, r.zstd = packet.MaxMessage, true
+	for _, l := range r.links {
+		r.size = min(r.size, l.mtu.Payload())
+		r.zstd = r.zstd && l.host.zstd
+	}
 }
 
 // Whole returns the size of the large messages that cost least: their fragments have one size and leave together. It is that of the last
