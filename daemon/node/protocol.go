@@ -50,6 +50,7 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		Congestion:                  congestion,
 		Quorum:                      quorumRules{n},
 		NoQuarantine:                t.NoQuarantine,
+		QuorumDevice:                c.Quorum.Device != "",
 		Shortcuts:                   !n.env.CRules,
 		ShortcutsOff:                t.NoShortcuts,
 		StartSeq:                    n.env.StartSeq,

@@ -14,11 +14,16 @@ const cloneOffset totem.NodeID = 1000
 // clone boots a copy of a host's disk on another machine. Unicasts still reach the original. The copy has a Cluster of its
 // own, because no property holds for what it records.
 func (c *Cluster) clone(h *host, sameAddress bool) *host {
+	return c.cloneAt(h, sameAddress, h.stored)
+}
+
+// cloneAt is clone for a copy that was made when the disk had the given ring sequence number.
+func (c *Cluster) cloneAt(h *host, sameAddress bool, stored uint64) *host {
 	apart := &Cluster{
 		Seed: c.Seed, Plan: c.Plan, files: c.files, opt: c.opt, rnd: c.rnd, world: c.world, net: c.net, hosts: c.hosts,
 		begin: c.begin, tokens: c.tokens, faults: map[string]int{}, excused: map[string]int{},
 	}
-	twin := &host{c: apart, id: h.id, conf: h.conf, rate: h.rate, cRules: h.cRules, stored: h.stored, older: h.older}
+	twin := &host{c: apart, id: h.id, conf: h.conf, rate: h.rate, cRules: h.cRules, stored: stored, older: min(h.older, stored)}
 	if sameAddress {
 		twin.card = h.card.Clone(simnet.ID(h.id + cloneOffset))
 	} else {
@@ -34,7 +39,11 @@ func (c *Cluster) clone(h *host, sameAddress bool) *host {
 // startClone runs a clone until the episode ends. With the same address, half of the runs have a network that pins the address to the
 // original. In the others, each machine takes over a peer's ARP entry whenever it refreshes its own entry for that peer.
 func (c *episode) startClone(h *host, sameAddress bool) {
-	twin := c.clone(h, sameAddress)
+	stored := h.stored
+	if c.Seed%4 >= 2 { // an image from before the first start
+		stored = 0
+	}
+	twin := c.cloneAt(h, sameAddress, stored)
 	c.Plan.Impostor = c.Plan.Impostor || sameAddress && h.cRules
 	if sameAddress && c.rnd.IntN(2) == 0 {
 		c.faults["clone competes for ARP entries"]++
@@ -52,7 +61,9 @@ func (c *episode) startClone(h *host, sameAddress bool) {
 				}
 			})
 		}
-		refresh(twin)
+		if refresh(twin); c.Seed%8 >= 4 { // its first ARP requests arrive before its first packets
+			c.attractAll(twin)
+		}
 		c.world.After(c.exp(20*time.Second), func() { refresh(h) })
 	}
 	c.removeAtEnd(twin, h)
@@ -66,7 +77,12 @@ func (c *episode) removeAtEnd(twin, original *host) {
 	if twin.up() {
 		twin.proc.kill("clone removed")
 	}
+	c.attractAll(original)
+}
+
+// attractAll points the ARP entries of all peers to a machine.
+func (c *Cluster) attractAll(owner *host) {
 	for _, peer := range c.hosts {
-		original.card.Attract(peer.card, simnet.AllLinks)
+		owner.card.Attract(peer.card, simnet.AllLinks)
 	}
 }

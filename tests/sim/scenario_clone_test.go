@@ -15,6 +15,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/seed"
 )
 
@@ -170,4 +172,28 @@ func TestLateLeaveOfACNode(t *testing.T) {
 func replayer(from, to *host, datagrams ...[]byte) *guardian {
 	way := net.Way{From: addrOf(from.id, 0), To: netip.AddrPortFrom(addrOf(to.id, 0), 5405)}
 	return &guardian{h: from, datagrams: datagrams, ways: []net.Way{way}}
+}
+
+// An old image of the representative takes over its address. The original and the clone then form rings at the same time.
+func TestCloneBesideAQuorumDevice(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(12) {
+		s := fiveMinutes(seed, 2+int(seed%4), 200, fault.Fault{})
+		s.Transport, s.Device = []string{"knet", "udpu"}[seed/4%2], faults.LMS
+		c := New(seed, scenarioPlan(s), Options{LogLevel: -1})
+		c.Start()
+		c.runUntil(c.bound(), c.formed)
+		c.startQnetd(s.Device)
+		c.run(time.Second)
+		original, peer := c.hosts[0].proc, c.hosts[1].proc
+		var quorate bool
+		original.watcher.notify = func(e ipcmsg.QuorumV1QuorumEvent) { quorate = quorate || e.Quorate && len(e.View) == 1 }
+		c.attractAll(c.cloneAt(original.h, true, 0))
+		c.run(time.Minute)
+		if len(peer.spy.nodes) != s.Nodes || len(original.spy.nodes) != 1 {
+			t.Errorf("seed %d: the clone has not replaced the original: %s", seed, c.states())
+		} else if quorate {
+			t.Errorf("seed %d: rings %v and %v both have quorum", seed, original.spy.ring, peer.spy.ring)
+		}
+	}
 }

@@ -16,7 +16,7 @@ import (
 func restarted(id totem.NodeID, ring, last totem.RingID) bool {
 	const reservation = 1 << 10 // see driver.ReservingStore
 	step := ring.Seq - last.Seq
-	return ring.Rep == id && (step%4 != 0 || step > reservation)
+	return ring.Rep == id && (step%ringStep != 0 || step > reservation)
 }
 
 // running takes the time of an input. The pause timer causes several per token timeout.

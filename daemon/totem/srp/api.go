@@ -66,6 +66,8 @@ type Config struct {
 	// [quarantine].
 	Quorum       Quorum
 	NoQuarantine bool
+	// QuorumDevice is set if a quorum device identifies the partitions by their ring IDs [quorum.device.model].
+	QuorumDevice bool
 	// Echo is set if the caller executes [Echo]. Start.
 	Echo bool
 	// Shortcuts enables the sequencer and the route. It needs Adapt, and a caller that heeds [Machine.Sequenced] and uses

@@ -153,6 +153,9 @@ func (m *Machine) receiveJoin(frame []byte) {
 	if p.failed.has(m.id) {
 		m.withdrawn(p.from)
 	}
+	if stale && m.cfg.uses(ruleIgnoreOldDeparture) && m.members.accusesMembers(m.id, p) {
+		return
+	}
 	if m.admits(p.from, totem.RingID{}) {
 		m.weighJoin(j, p)
 		m.forecast.admitted(p.from) // last, since it may have begun this GATHER
@@ -234,6 +237,7 @@ func (m *Machine) formRing() {
 	}
 	if ring, members := m.members.conclude(m.id); members != nil {
 		m.log.Debugf("Creating commit token because I am the rep.")
+		ring.Seq = m.cfg.distinctRingSeq(ring.Seq, members, m.members.memb)
 		m.recovery.createCommit(ring, members)
 		m.enterCommit()
 	}

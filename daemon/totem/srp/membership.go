@@ -183,6 +183,12 @@ func (s *membership) merge(self totem.NodeID, p *proposal) bool {
 	return len(s.proc)+len(s.failed) != before
 }
 
+// accusesMembers reports whether merge would make node self give up further members.
+func (s *membership) accusesMembers(self totem.NodeID, p *proposal) bool {
+	return s.isFellow(self, p.from) && !p.failed.has(self) &&
+		slices.ContainsFunc(p.failed, func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) })
+}
+
 // agreed reports whether all nodes that have not failed have sent this node's proposal.
 func (s *membership) agreed() bool {
 	for _, id := range s.proc {
@@ -223,7 +229,7 @@ func (s *membership) conclude(self totem.NodeID) (ring totem.RingID, members nod
 	if len(s.scratch) == 0 || s.scratch[0] != self {
 		return totem.RingID{}, nil
 	}
-	return totem.RingID{Rep: self, Seq: s.seqMax + 4}, s.scratch
+	return totem.RingID{Rep: self, Seq: s.seqMax + ringStep}, s.scratch
 }
 
 // expects reports whether a commit token is for a new ring of the proposed members.
