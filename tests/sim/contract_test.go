@@ -146,6 +146,14 @@ func TestRareContractViolations(t *testing.T) {
 		"a paced node inherits the stall of an evicted one":  15421,
 		"the device refuses a node that has no ring":         15885,
 		"only one member learns that the ring is installed":  19577,
+		"the backlog joins short outages":                    1045,
+		"two nodes relay through each other":                 1891,
+		"a peer seems dead to a lossy node":                  3649,
+		"a slow node blames another for a past outage":       5011,
+		"short outages inherit the stall of a lossy node":    8425,
+		"two nodes have short outages":                       15629,
+		"a relay has a relay of its own":                     16995,
+		"an outage begins as the synchronization ends":       19331,
 		"C nodes keep cutting a probation short":             700,
 	} {
 		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {

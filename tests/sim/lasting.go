@@ -10,7 +10,8 @@ import (
 // episode is a cluster under faults of the catalogue.
 type episode struct {
 	*Cluster
-	ended bool
+	ended     bool
+	unplugged map[*host]bool
 }
 
 func (c *episode) active() bool { return !c.ended && !c.final }
@@ -52,7 +53,7 @@ func (c *episode) end() {
 
 // startLasting starts faults of the catalogue. They last until the episode ends, or until Heal.
 func (c *Cluster) startLasting(list []fault.Fault) *episode {
-	e := &episode{Cluster: c}
+	e := &episode{Cluster: c, unplugged: map[*host]bool{}}
 	for _, from := range c.hosts {
 		for _, to := range c.hosts {
 			conditions := c.Plan.Calm
@@ -91,13 +92,24 @@ func degrade(c *simnet.Conditions, f fault.Fault) {
 	}
 }
 
+// unplug disconnects or reconnects a host. Its paths to other disconnected hosts stay cut.
+func (c *episode) unplug(h *host, down bool) {
+	c.unplugged[h] = down
+	c.cutAll(h, true, true, false)
+	for _, other := range c.hosts {
+		if c.unplugged[other] {
+			c.cutAll(other, true, true, true)
+		}
+	}
+}
+
 // afflict starts what a fault does to a host.
 func (c *episode) afflict(h *host, f fault.Fault) {
 	switch f.Kind {
 	case fault.Flap:
 		c.repeat(f.Period, func() {
-			c.cutAll(h, true, true, true)
-			c.after(f.Down, func() { c.cutAll(h, true, true, false) })
+			c.unplug(h, true)
+			c.after(f.Down, func() { c.unplug(h, false) })
 		})
 	case fault.SlowCPU:
 		c.repeat(f.Period, func() {

@@ -17,15 +17,16 @@ const (
 )
 
 // fastInterval returns the wait for the next fast retransmission of the token, or 0 once the regular ones take over.
+// Those of a slow ring are too far apart for that: they can miss the time for which a flapping link works.
 func (f *flowState) fastInterval(first bool) time.Duration {
-	if f.fast *= 2; first {
+	if f.fast = min(2*f.fast, leastOverdue); first {
 		rotation := f.pace.base() // the mean includes the time lost to retransmissions
 		if f.loaded {
 			rotation = max(rotation, f.pace.took)
 		}
 		f.fast = rotation + rotation/2 + jitter
 	}
-	if 2*f.fast > f.tokenOverdue(Operational) {
+	if f.fast >= f.tokenOverdue(Operational) {
 		return 0
 	}
 	return f.fast

@@ -15,13 +15,14 @@ type flowState struct {
 	first     tokenFirst    `handover:"first"`
 	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
 	milestone milestone     `handover:"-"`
+	outage    outage        `handover:"-"`
 	wasIdle   bool          `handover:"-"` // at that visit, so the token may have been held since
 	loaded    bool          `handover:"-"` // the rotation before that visit carried bursts
 	fast      time.Duration `handover:"-"` // the last wait for a fast retransmission
 }
 
 // restart forgets the last ring.
-func (f *flowState) restart() { *f = flowState{} }
+func (f *flowState) restart() { *f = flowState{outage: outageEnding} }
 
 func (f *flowState) unloadedRotation() time.Duration { return f.pace.base() }
 
@@ -43,6 +44,7 @@ func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle
 		// Nobody waits for short rotations, and a small window would spread retransmissions over many holds.
 		rotation, f.pace.quick = 0, 0
 	}
+	f.outage.rotated(rotation)
 	if c.Adapt && rotation > 0 {
 		f.pace.age(rotation, t.FCC == 0 || t.FCC <= uint32(members) && rotation >= slowRotation)
 	}
@@ -59,17 +61,19 @@ func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle
 // endVisit enters the messages of this visit, retransmissions included, in the token.
 func (f *flowState) endVisit(t *wire.Token, sent uint32) { f.flow.update(t, sent) }
 
+// leastOverdue allows for the stalls of some milliseconds that processes have on every busy machine.
+const leastOverdue = 50 * time.Millisecond
+
 // tokenOverdue is the time of some rotations.
 func (f *flowState) tokenOverdue(state State) time.Duration {
 	const (
 		rotations  = 8
-		least      = 50 * time.Millisecond // processes stall for some milliseconds on every busy machine
 		unmeasured = 500 * time.Millisecond
 	)
 	if state != Operational || f.pace.took == 0 {
 		return unmeasured
 	}
-	return max(rotations*f.pace.took, least)
+	return max(rotations*f.pace.took, leastOverdue)
 }
 
 // retransmitInterval is the wait for the next token. A lost one stops the whole ring, so the configured time applies only

@@ -1,6 +1,8 @@
 package srp
 
 import (
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -27,22 +29,62 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 	if s.set && (s.unsent > 0 || delivered.LT(s.last) || t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
 		return false
 	}
-	first := !s.set
 	*s = milestone{true, waiting, t.Seq, t.ARU}
-	return !first
+	return true
 }
 
-// progressed reports whether a visit has reached the milestone.
-func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent, backlog uint32) bool {
-	return f.milestone.reached(t, delivered, sent, min(backlog, uint32(milestoneBytes/max(c.NetMTU, 1))))
+// outage distinguishes a fault that has ended from one that lets the token through now and then.
+type outage uint8
+
+const (
+	noOutage     outage = iota
+	outageEnding        // the token has returned, or a new ring has formed
+	outageEnded         // it has since circulated without a delay
+)
+
+// shortestOutage is an absence of the token that random loss rarely explains.
+const shortestOutage = 500 * time.Millisecond
+
+// rotated takes the time since the last visit, or 0 if that is unknown.
+func (o *outage) rotated(took time.Duration) {
+	switch {
+	case took >= shortestOutage:
+		*o = outageEnding
+	case took >= leastOverdue:
+		*o = noOutage
+	case took > 0 && *o == outageEnding:
+		*o = outageEnded
+	}
+}
+
+// progressed reports whether a visit has reached the milestone, and whether that ends an outage. After an outage, the milestone
+// does not wait for the send queue, because the backlog would join short outages into one long stall.
+func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent, backlog uint32) (progress, recovered bool) {
+	first, ended := !f.milestone.set, f.outage == outageEnded
+	if ended {
+		f.milestone.unsent = 0
+	}
+	if !f.milestone.reached(t, delivered, sent, min(backlog, uint32(milestoneBytes/max(c.NetMTU, 1)))) {
+		return false, false
+	}
+	if ended {
+		f.outage = noOutage
+	}
+	return ended || !first, ended
 }
 
 // noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it waits
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
 	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
-	backlog := m.backlog()
-	if !m.waitingTransAck && m.flow.progressed(&m.cfg, t, m.order.delivered, sent, backlog) || idle {
+	var progress, recovered bool
+	if !m.waitingTransAck {
+		progress, recovered = m.flow.progressed(&m.cfg, t, m.order.delivered, sent, m.backlog())
+	}
+	if progress || idle {
 		m.detector.Progress(m.now, idle)
+	}
+	if recovered {
+		m.detector.Recovered(m.now)
 	}
 }

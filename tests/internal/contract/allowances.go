@@ -27,10 +27,20 @@ func linkRecovery(s faults.Scenario) time.Duration {
 	return s.TokenTimeout()
 }
 
-// hardlyWorks reports whether a periodic fault leaves only a few rotations between its outages. If writes then wait for D, the
-// rule for long stalls overrides the one for short outages.
+// hardlyWorks reports whether a periodic fault leaves only a few rotations between its outages. Those above T then count as one,
+// if writes wait for D.
 func hardlyWorks(s faults.Scenario) bool {
 	return len(s.Disturbances(300*time.Millisecond)) < len(s.Disturbances(0))
+}
+
+// mostlyWorks reports whether the faults are absent for more than half of the time. Otherwise they can hold up delivery for D
+// together with those of another node.
+func mostlyWorks(s faults.Scenario) bool {
+	var disturbed time.Duration
+	for _, d := range s.Disturbances(0) {
+		disturbed += d.Length()
+	}
+	return 2*disturbed < s.Duration
 }
 
 // slowChange is what a distant node, which stays a member, adds to a membership change.

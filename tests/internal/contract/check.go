@@ -35,6 +35,7 @@ func Check(s faults.Scenario, run clients.Run) (clients.Score, []Violation) {
 	c.earlyEviction()
 	c.readmission()
 	if HealthyMajority(s) {
+		c.toleratedNodes()
 		c.stalls()
 		c.probation()
 	}

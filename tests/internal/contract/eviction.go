@@ -54,13 +54,25 @@ func (c *checker) earlyEviction() {
 		}
 	}
 	switch earliest := EarliestEviction(c.s); {
-	case first == Never, hardlyWorks(c.s) && c.longestWait(first) >= c.s.FailureTimeout():
+	case first == Never:
 	case earliest == Never:
 		c.fail("forbidden-eviction", "%s at %v", what, c.since(first))
+	case hardlyWorks(c.s) && c.longestWait(first) >= c.s.FailureTimeout():
 	case c.since(first) < earliest:
 		c.fail("early-eviction", "%s at %v, before %v", what, c.since(first), earliest)
 	case c.longestWait(first) < c.s.TokenTimeout()-hold(c.s):
 		c.fail("early-eviction", "%s at %v, but no write has waited more than %v", what, c.since(first), c.longestWait(first))
+	}
+}
+
+// toleratedNodes demands that a node whose own faults justify no eviction also survives those of another node.
+func (c *checker) toleratedNodes() {
+	for _, id := range c.s.Faulty() {
+		alone := c.s
+		alone.Faults = slices.DeleteFunc(slices.Clone(c.s.Faults), func(f fault.Fault) bool { return f.Node != id && f.Peer == 0 && f.Groups == nil })
+		if left := c.departures(c.healthy.IDs()[0], clients.SetOf(id)); len(left) > 0 && EarliestEviction(alone) == Never && mostlyWorks(alone) {
+			c.fail("forbidden-eviction", "node %d is evicted at %v", id, c.since(left[0]))
+		}
 	}
 }
 

@@ -38,6 +38,9 @@ type path struct {
 	shortest        time.Duration
 	// repliedAt is the last reply in time, and excusedAt the last one at which a stall had another cause.
 	repliedAt, excusedAt clock.Instant
+	// bestAt is the last reply at which this node missed probes on most paths, but fewest on this one. The fault may then be its
+	// own, so this postpones only the peer's eviction, and not this node's withdrawal.
+	bestAt clock.Instant
 
 	report     wire.Health
 	reportedAt clock.Instant
@@ -116,20 +119,39 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 	}
 }
 
-// excuse keeps a stall from counting against the nodes that respond, while another candidate is silent or poor, or once they have
-// responded promptly for long. Otherwise a short fault during another one, or during a backlog, would end in an eviction.
-func (t *paths) excuse(patience int, candidates []totem.NodeID) {
-	var silent, poor bool
+// excuse keeps a stall from counting against a node, up to its last reply, while there is a likelier cause. Otherwise a short
+// fault during another one, or during a backlog, would end in an eviction.
+func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
+	patience := c.patience()
+	recent, tokenTimeout := latest(2*patience), latest(max(int(c.Token/c.interval()), patience)+1)
+	var silent bool
+	var dead, poor []*path
+	fewest := window
 	for _, p := range t.all {
 		if slices.Contains(candidates, p.id) {
+			fewest = min(fewest, bits.OnesCount64(p.missed&recent))
+			if p.sent&^p.alive&tokenTimeout == tokenTimeout {
+				dead = append(dead, p)
+			}
 			silent = silent || p.answered&latest(patience+1) == 0 && p.missed != 0
-			poor = poor || slices.Contains(t.poor, p.id)
+			if slices.Contains(t.poor, p.id) {
+				poor = append(poor, p)
+			}
 		}
 	}
 	for _, p := range t.all {
 		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.OnesCount64(p.sent) >= min(3*patience, window)
-		if prompt || p.missed&latest(2*patience) == 0 && (silent || poor && !slices.Contains(t.poor, p.id)) {
+		working := p.missed&recent == 0
+		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 0) }
+		// To a node with heavy loss of its own, any peer can seem dead.
+		confirmed := func(o *path) bool {
+			return o != p && (slices.Contains(poor, o) || slices.Contains(p.report.Poor, o.id))
+		}
+		if prompt || working && silent || slices.ContainsFunc(poor, worse) || slices.ContainsFunc(dead, confirmed) {
 			p.excusedAt = p.repliedAt
+		}
+		if t.baseline > 0 && bits.OnesCount64(p.missed&recent) <= fewest {
+			p.bestAt = p.repliedAt
 		}
 	}
 }

@@ -35,6 +35,8 @@ type progress struct {
 	since     clock.Instant
 	idle      bool
 	tolerated tolerated
+	// recoveredAt is the end of the last outage. It becomes settledAt with the next progress, when all members have seen it.
+	recoveredAt, settledAt clock.Instant
 
 	probeUntil clock.Instant
 	firstAt    clock.Instant // when the first round is due; 0 while none is needed
@@ -98,7 +100,16 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 	if elapsed := since.Sub(p.since); elapsed > 0 {
 		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= probeAfter)
 	}
-	p.at, p.since, p.idle = now, since, idle
+	p.at, p.since, p.idle, p.settledAt = now, since, idle, p.recoveredAt
+}
+
+// Recovered follows the first Progress after an outage, if the ring works again. The outage then ends, whatever backlog it leaves.
+func (d *Detector) Recovered(now clock.Instant) {
+	p := &d.progress
+	if outage := now.Sub(p.since); outage > 0 {
+		p.tolerated.add(&d.cfg, outage, true)
+	}
+	p.since, p.recoveredAt = now, now
 }
 
 // Waiting reports that the ring is no longer idle. Until then, a held or lost token has delayed nobody.
@@ -176,7 +187,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
-	p.paths.excuse(d.cfg.patience(), candidates)
+	p.paths.excuse(&d.cfg, candidates)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -284,7 +295,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		since := max(p.since, path.excusedAt)
+		since := max(p.since, path.excusedAt, path.bestAt)
 		r.blame(now, since)
 		overdue := p.paths.failsAfter(now, path, since.Add(d.cfg.detection()))
 		if !overdue && !p.paths.failsAfter(now, path, max(p.at, since).Add(d.cfg.Token)) {
@@ -325,7 +336,7 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 		}
 	}
 	limit := d.cfg.detection() + grace/2
-	if now < d.stallsAt() || now.Sub(since) < limit || d.cfg.Quorate == nil {
+	if now < d.stallsAt() || now.Sub(max(since, d.progress.settledAt)) < limit || d.cfg.Quorate == nil {
 		return nil
 	}
 	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
