@@ -148,6 +148,7 @@ func TestRareContractViolations(t *testing.T) {
 		"only one member learns that the ring is installed":  19577,
 		"the backlog joins short outages":                    1045,
 		"two nodes relay through each other":                 1891,
+		"pacing makes a narrow link the best path":           3467,
 		"a peer seems dead to a lossy node":                  3649,
 		"a slow node blames another for a past outage":       5011,
 		"short outages inherit the stall of a lossy node":    8425,

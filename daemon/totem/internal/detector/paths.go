@@ -142,7 +142,7 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	for _, p := range t.all {
 		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.OnesCount64(p.sent) >= min(3*patience, window)
 		working := p.missed&recent == 0
-		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 0) }
+		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 1) }
 		// To a node with heavy loss of its own, any peer can seem dead.
 		confirmed := func(o *path) bool {
 			return o != p && (slices.Contains(poor, o) || slices.Contains(p.report.Poor, o.id))
@@ -150,7 +150,8 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 		if prompt || working && silent || slices.ContainsFunc(poor, worse) || slices.ContainsFunc(dead, confirmed) {
 			p.excusedAt = p.repliedAt
 		}
-		if t.baseline > 0 && bits.OnesCount64(p.missed&recent) <= fewest {
+		lossy := p.randomLosses() >= 2*t.background+suspectMargin
+		if t.baseline > 0 && t.baseline < window && !lossy && bits.OnesCount64(p.missed&recent) <= fewest {
 			p.bestAt = p.repliedAt
 		}
 	}
