@@ -18,7 +18,16 @@ type milestone struct {
 	unsent uint32
 	last   seq.Num
 	// aru is what all members had received. One that lags holds up nobody as long as it advances.
-	aru seq.Num
+	aru         seq.Num
+	afterOutage bool
+}
+
+// followOutage makes the milestone wait for the first rotation after an outage, which ends at last, instead of the send queue.
+// The backlog would join short outages into one long stall.
+func (s *milestone) followOutage(last seq.Num) {
+	if !s.afterOutage {
+		s.afterOutage, s.unsent, s.last = true, 0, last
+	}
 }
 
 // reached takes a token as it leaves, the frames sent with it, and those that the next milestone would have to wait for.
@@ -29,7 +38,7 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 	if s.set && (s.unsent > 0 || delivered.LT(s.last) || t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
 		return false
 	}
-	*s = milestone{true, waiting, t.Seq, t.ARU}
+	*s = milestone{set: true, unsent: waiting, last: t.Seq, aru: t.ARU}
 	return true
 }
 
@@ -57,12 +66,11 @@ func (o *outage) rotated(took time.Duration) {
 	}
 }
 
-// progressed reports whether a visit has reached the milestone, and whether that ends an outage. After an outage, the milestone
-// does not wait for the send queue, because the backlog would join short outages into one long stall.
+// progressed reports whether a visit has reached the milestone, and whether that ends an outage.
 func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent, backlog uint32) (progress, recovered bool) {
 	first, ended := !f.milestone.set, f.outage == outageEnded
 	if ended {
-		f.milestone.unsent = 0
+		f.milestone.followOutage(t.Seq)
 	}
 	if !f.milestone.reached(t, delivered, sent, min(backlog, uint32(milestoneBytes/max(c.NetMTU, 1)))) {
 		return false, false
