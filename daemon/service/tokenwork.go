@@ -1,12 +1,17 @@
 package service
 
+import "slices"
+
 // tokenWork is a call that waits for the token to be sent. It is its own handle.
 type tokenWork struct {
-	fn func() (done bool)
+	polled bool // see Poll
+	fn     func() (done bool)
 }
 
 // Stop takes the call back.
 func (w *tokenWork) Stop() { w.fn = nil }
+
+func (w *tokenWork) needsToken() bool { return !w.polled }
 
 // OnTokenSent calls fn when the token has next been passed on, and again at each further token until fn returns true.
 func (r *Router) OnTokenSent(fn func() (done bool)) Timer {
@@ -42,7 +47,7 @@ func (r *Router) tokenSent() {
 		}
 	}
 	r.tokenRun = run[:0]
-	if len(r.tokenWork) > 0 {
+	if slices.ContainsFunc(r.tokenWork, (*tokenWork).needsToken) {
 		r.cfg.Ring.Poke()
 	}
 }

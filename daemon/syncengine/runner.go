@@ -27,6 +27,7 @@ type Runner struct {
 	work    service.Timer // the pending TokenSent
 	retry   service.Timer // the pending second try of unsent
 	unsent  []Output      // a Multicast that the queue refused, and all that follows it
+	waiting bool          // the last SyncProcess was not done
 	busy    bool
 	scratch []Service
 }
@@ -96,13 +97,7 @@ func (r *Runner) execute(out []Output) bool {
 				return false
 			}
 		case Schedule:
-			stop(&r.work)
-			r.work = r.host.OnTokenSent(func() bool {
-				r.work = nil
-				r.m.TokenSent()
-				r.run()
-				return true
-			})
+			r.schedule()
 		case Cancel:
 			stop(&r.work)
 		case Complete:
@@ -112,6 +107,22 @@ func (r *Runner) execute(out []Output) bool {
 		}
 	}
 	return true
+}
+
+// schedule arranges the next TokenSent. A service that is not done may be waiting for a quorum device, which no token hastens.
+func (r *Runner) schedule() {
+	stop(&r.work)
+	next := func() {
+		r.work = nil
+		r.m.TokenSent()
+		r.run()
+	}
+	if host, ok := r.host.(interface{ Poll(func()) service.Timer }); ok && r.waiting {
+		r.work = host.Poll(next)
+	} else {
+		r.work = r.host.OnTokenSent(func() bool { next(); return true })
+	}
+	r.waiting = false
 }
 
 func (r *Runner) hook(o Output) {
@@ -126,7 +137,8 @@ func (r *Runner) hook(o Output) {
 	case Init:
 		s.SyncInit(o.Transitional, o.Members, o.Ring)
 	case Run:
-		r.m.Processed(s.SyncProcess())
+		r.waiting = !s.SyncProcess()
+		r.m.Processed(!r.waiting)
 	case Activate:
 		s.SyncActivate()
 	case Abort:

@@ -175,12 +175,6 @@ func (p *proc) drive() {
 	if h.rate != 1 {
 		p.turns = &skewed{p.loop, h.rate}
 	}
-	if p.c.Plan.Service.Arbiter > 0 {
-		n := p.c.services.nodes[h.id-1]
-		p.turns = pacedTurns{p.turns, func() bool { return len(n.ringNodes) == 1 && n.daemon == n.proc && n.proc.node.Router().Syncing() }}
-	} else if p.c.Plan.DeviceVotes > 0 {
-		p.turns = pacedTurns{p.turns, func() bool { return p.spy != nil && len(p.spy.nodes) == 1 && p.node.Router().Syncing() }}
-	}
 	p.loop.SetLate(func() time.Duration {
 		if h.late == 0 {
 			return 0

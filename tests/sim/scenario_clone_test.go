@@ -189,7 +189,13 @@ func TestCloneBesideAQuorumDevice(t *testing.T) {
 		var quorate bool
 		original.watcher.notify = func(e ipcmsg.QuorumV1QuorumEvent) { quorate = quorate || e.Quorate && len(e.View) == 1 }
 		c.attractAll(c.cloneAt(original.h, true, 0))
-		c.run(time.Minute)
+		c.run(s.FailureTimeout() + 2*time.Second)
+		before := peer.node.Driver().Stats().SRP.OrfTokenRx + original.node.Driver().Stats().SRP.OrfTokenRx
+		c.run(10 * time.Second)
+		if tokens := peer.node.Driver().Stats().SRP.OrfTokenRx + original.node.Driver().Stats().SRP.OrfTokenRx - before; tokens > 2000 {
+			t.Errorf("seed %d: %d tokens while the nodes wait for the device", seed, tokens)
+		}
+		c.run(40 * time.Second)
 		if len(peer.spy.nodes) != s.Nodes || len(original.spy.nodes) != 1 {
 			t.Errorf("seed %d: the clone has not replaced the original: %s", seed, c.states())
 		} else if quorate {

@@ -82,18 +82,3 @@ func (s *services) arbitrate(members []uint32) (vote, decided bool) {
 	}
 	return true, decided
 }
-
-// pacedTurns slows down a ring of one node that waits for its device. It passes the token to itself without a pause, which
-// would take a million events for each simulated second.
-type pacedTurns struct {
-	clock.Turns
-	waitsAlone func() bool
-}
-
-func (t pacedTurns) Next(fn func()) {
-	if t.waitsAlone() {
-		t.After(2*time.Millisecond, fn)
-	} else {
-		t.Turns.Next(fn)
-	}
-}
