@@ -14,8 +14,9 @@ const (
 	blockRings = 16
 )
 
-// distinctRingSeq returns the first number from seq on that suits a ring. last has the members of the last installed one.
-func (c *Config) distinctRingSeq(seq uint64, members, last nodeSet) uint64 {
+// distinctRingSeq returns the first number from seq on that suits a ring. last has the members of the last installed one, and mixed
+// says that one of them, or a candidate, lacks the extensions.
+func (c *Config) distinctRingSeq(seq uint64, members, last nodeSet, mixed bool) uint64 {
 	if !c.uses(ruleDistinctRings) {
 		return seq
 	}
@@ -28,6 +29,10 @@ func (c *Config) distinctRingSeq(seq uint64, members, last nodeSet) uint64 {
 	// As with upstream, a daemon's first number is for a ring of its own. Otherwise the members could mistake that of a clone for theirs.
 	if len(last) == 0 && place != placeAlone {
 		seq += ringStep
+	}
+	// A C node accepts the packets of both copies, and would order this node's messages into the clone's ring.
+	if mixed && place == placeAlone && len(last) > 1 && last[0] == members[0] {
+		seq += blockRings * ringStep
 	}
 	for c.QuorumDevice && min(seq/ringStep%blockRings, placeContinued) != place {
 		seq += ringStep
