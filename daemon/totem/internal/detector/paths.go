@@ -38,9 +38,9 @@ type path struct {
 	shortest        time.Duration
 	// repliedAt is the last reply in time, and excusedAt the last one at which a stall had another cause.
 	repliedAt, excusedAt clock.Instant
-	// bestAt is the last reply at which this node missed probes on most paths, but fewest on this one. The fault may then be its
-	// own, so this postpones only the peer's eviction, and not this node's withdrawal.
-	bestAt clock.Instant
+	// inconclusiveAt is the last reply at which this node could not tell a fault of the peer from its own. That postpones only the
+	// peer's eviction, and not this node's withdrawal.
+	inconclusiveAt clock.Instant
 
 	report     wire.Health
 	reportedAt clock.Instant
@@ -126,10 +126,8 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	recent, tokenTimeout := latest(2*patience), latest(max(int(c.Token/c.interval()), patience)+1)
 	var silent bool
 	var dead, poor []*path
-	fewest := window
 	for _, p := range t.all {
 		if slices.Contains(candidates, p.id) {
-			fewest = min(fewest, bits.OnesCount64(p.missed&recent))
 			if p.sent&^p.alive&tokenTimeout == tokenTimeout {
 				dead = append(dead, p)
 			}
@@ -150,9 +148,21 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 		if prompt || working && silent || slices.ContainsFunc(poor, worse) || slices.ContainsFunc(dead, confirmed) {
 			p.excusedAt = p.repliedAt
 		}
-		lossy := p.randomLosses() >= 2*t.background+suspectMargin
-		if t.baseline > 0 && t.baseline < window && !lossy && bits.OnesCount64(p.missed&recent) <= fewest {
-			p.bestAt = p.repliedAt
+	}
+}
+
+// abstain applies to a node with a fault of its own. If it waits for the CPU, a peer must be a culprit throughout its timeout,
+// because on overloaded hosts each is for a moment. If it misses probes on most paths, the peer's must not be the best.
+func (t *paths) abstain(patience int, starved bool, culprits []totem.NodeID) {
+	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & latest(2*patience)) }
+	fewest := window
+	for _, p := range t.all {
+		fewest = min(fewest, impaired(p))
+	}
+	for _, p := range t.all {
+		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin
+		if starved && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window {
+			p.inconclusiveAt = p.repliedAt
 		}
 	}
 }

@@ -188,6 +188,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.excuse(&d.cfg, candidates)
+	p.paths.abstain(d.cfg.patience(), p.starved != 0, p.culprits)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -295,7 +296,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		since := max(p.since, path.excusedAt, path.bestAt)
+		since := max(p.since, path.excusedAt, path.inconclusiveAt)
 		r.blame(now, since)
 		overdue := p.paths.failsAfter(now, path, since.Add(d.cfg.detection()))
 		if !overdue && !p.paths.failsAfter(now, path, max(p.at, since).Add(d.cfg.Token)) {
