@@ -5,6 +5,7 @@ package interop
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,10 +46,11 @@ func rollBackShortcuts(t *testing.T, commit, supported string) {
 		recorders = append(recorders, n.Record(netns.Load{Rate: 100, Quiet: n.ID != 3}))
 	}
 	c.WaitGroup(formTimeout)
-	await := func(node int, want string) {
+	await := func(node int, want ...string) {
 		t.Helper()
 		c.Eventually(formTimeout, func() error {
-			if out, _ := c.Node(node).Try("corosync-cmapctl", "-m", "stats", "stats.shortcuts."); !strings.Contains(out, want) {
+			out, _ := c.Node(node).Try("corosync-cmapctl", "-m", "stats", "stats.shortcuts.")
+			if !slices.ContainsFunc(want, func(line string) bool { return strings.Contains(out, line) }) {
 				return fmt.Errorf("node %d lacks %q:\n%s", node, want, out)
 			}
 			return nil
@@ -62,7 +64,7 @@ func rollBackShortcuts(t *testing.T, commit, supported string) {
 		}
 	}
 	for _, node := range []int{3, 1, 2} {
-		await(1, "successor (u32) = 3")
+		await(1, "successor (u32) = 3", "successor (u32) = 5") // both are at its site, so jitter decides
 		await(4, "sequencer (u32) = 3")
 		replace(node, released)
 		await(4, supported)

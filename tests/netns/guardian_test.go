@@ -105,6 +105,9 @@ func TestDeathNoticed(t *testing.T) {
 					for _, w := range watchers {
 						w.decided(whole, patience, 1, 2, 3)
 					}
+					// Each new ring restarts the C daemon's pause timer, of a fifth of the token timeout. If that never
+					// expires, the daemon believes that it was paused, and discards the next LEAVE.
+					time.Sleep(time.Second)
 					begin := Now(t)
 					c.Node(ring.dying).Kill()
 					last := time.Duration(0)

@@ -47,37 +47,44 @@ func (l *incidentLab) named(cause string) error {
 	return nil
 }
 
+// concluded is recent, once the node has finished its probes.
+func (l *incidentLab) concluded(n *Node) (list []ipcmsg.Incident, last uint64) {
+	l.t.Helper()
+	l.Eventually(patience, func() (err error) {
+		list, last, err = l.recent(n)
+		if err == nil && slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return x.Pending }) {
+			err = fmt.Errorf("%s is still probing", n.Name)
+		}
+		return err
+	})
+	return list, last
+}
+
 // endRound waits for the probes, and fails on a membership change with another cause than the allowed ones or unknown.
 // Near misses are exempt, because a busy test machine does pause daemons.
 func (l *incidentLab) endRound(allowed ...string) {
 	l.t.Helper()
 	for _, n := range l.ours() {
-		l.Eventually(patience, func() error {
-			list, last, err := l.recent(n)
-			if err != nil || slices.ContainsFunc(list, func(x ipcmsg.Incident) bool { return x.Pending }) {
-				return fmt.Errorf("%s is still probing: %v", n.Name, err)
+		list, last := l.concluded(n)
+		for _, x := range list {
+			l.t.Logf("%s: %s, %d ms: %s", n.Name, x.Kind, x.Outage, x.Summary)
+			causes := []string{x.Cause}
+			if x.Cause == ipcmsg.CauseMultiple {
+				causes = nil
 			}
-			for _, x := range list {
-				l.t.Logf("%s: %s, %d ms: %s", n.Name, x.Kind, x.Outage, x.Summary)
-				causes := []string{x.Cause}
-				if x.Cause == ipcmsg.CauseMultiple {
-					causes = nil
-				}
-				for _, d := range x.Left {
-					causes = append(causes, d.Cause)
-				}
-				for _, cause := range causes {
-					busy := x.Kind == ipcmsg.IncidentNearMiss && cause == ipcmsg.CausePause
-					// Loss can also end in a quarantine, before the probes have a result.
-					vague := cause == ipcmsg.CauseUnknown || cause == ipcmsg.CauseUnreliable && slices.Contains(allowed, ipcmsg.CausePacketLoss)
-					if !vague && !busy && !slices.Contains(allowed, cause) {
-						l.t.Errorf("%s gives the wrong cause %s: %+v", n.Name, cause, x)
-					}
+			for _, d := range x.Left {
+				causes = append(causes, d.Cause)
+			}
+			for _, cause := range causes {
+				busy := x.Kind == ipcmsg.IncidentNearMiss && cause == ipcmsg.CausePause
+				// Loss can also end in a quarantine, before the probes have a result.
+				vague := cause == ipcmsg.CauseUnknown || cause == ipcmsg.CauseUnreliable && slices.Contains(allowed, ipcmsg.CausePacketLoss)
+				if !vague && !busy && !slices.Contains(allowed, cause) {
+					l.t.Errorf("%s gives the wrong cause %s: %+v", n.Name, cause, x)
 				}
 			}
-			l.seen[n.ID] = last
-			return nil
-		})
+		}
+		l.seen[n.ID] = last
 	}
 }
 
@@ -190,6 +197,9 @@ var causes = []struct {
 		l.blackHole(n)
 		sender := l.ours()[(slices.Index(l.ours(), n)+1)%len(l.ours())]
 		sender.WaitLog(`Incident \d+.*MTU black hole`, len(sender.ReadLog()), 2*patience)
+		for _, prober := range l.ours() { // an eviction during the stall starts probes of its own
+			l.concluded(prober)
+		}
 		n.DropInbound()
 		for _, r := range load {
 			r.Crash()
