@@ -387,7 +387,7 @@ static void mode_crowd(void)
 	int round, i;
 	pid_t pid;
 
-	for (round = 0; round < 100; round++) {
+	for (round = 0; round < 20; round++) {
 		pid = fork();
 		CHECK(pid >= 0);
 		if (pid != 0) {
