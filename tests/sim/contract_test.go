@@ -155,6 +155,7 @@ func TestRareContractViolations(t *testing.T) {
 		"two nodes have short outages":                       15629,
 		"a relay has a relay of its own":                     16995,
 		"an outage begins as the synchronization ends":       19331,
+		"failing merges hide the ring of the majority":       9147,
 		"C nodes keep cutting a probation short":             700,
 	} {
 		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {

@@ -41,3 +41,35 @@ func TestShortPausesBesideAFailedHost(t *testing.T) {
 		}
 	}
 }
+
+// A node that works for moments keeps restarting its own timeouts, long after the others have evicted it.
+func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
+	t.Parallel()
+	first, count := seed.Range(t, 1, seedCount(80))
+	for n := first; n < first+count; n++ {
+		s, r := faults.DrawAny(2*n+1), rand.New(rand.NewPCG(n, 1))
+		f := fault.Fault{Kind: []fault.Kind{fault.SlowCPU, fault.Flap}[n%2], Node: s.Writer, Down: between(r, s.TokenTimeout(), 2*s.TokenTimeout())}
+		f.Period = f.Down + between(r, 10*time.Millisecond, 130*time.Millisecond)
+		saturated := fault.Fault{Kind: fault.Saturated, Node: f.Node, BitsPerSecond: 100_000_000, Delay: 20 * time.Millisecond, Percent: 150}
+		s.Faults, s.CNodes, s.Duration = []fault.Fault{f, saturated}, nil, 30*time.Second
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.score.Owners != 0 {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}
+
+// All nodes are VMs of a host that keeps freezing. Nobody continues meanwhile, so nobody may withdraw.
+func TestSharedPausesEvictNobody(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(6) {
+		s := fiveMinutes(n, 3, 200, fault.Fault{})
+		pause := s.TokenTimeout() + time.Duration(n)*time.Second
+		s.Duration, s.Faults = 40*time.Second, nil
+		for id := 1; id <= s.Nodes; id++ {
+			s.Faults = append(s.Faults, fault.Fault{Kind: fault.SlowCPU, Node: id, Down: pause, Period: pause + 300*time.Millisecond})
+		}
+		if _, a := available(t, s); a.score.Resets.DLM != 0 {
+			t.Errorf("%v: %v", s, a.score)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package srp
 
 import (
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -21,8 +22,23 @@ func restarted(id totem.NodeID, ring, last totem.RingID) bool {
 
 // running takes the time of an input. The pause timer causes several per token timeout.
 func (f *forecast) running(c *Config, now clock.Instant) {
-	f.paused = f.paused || f.lastInput != 0 && now.Sub(f.lastInput) >= max(c.Consensus, c.Token)
+	if gap := now.Sub(f.lastInput); f.lastInput != 0 && gap >= c.Token {
+		f.paused, f.pauses = f.paused || gap >= c.Consensus, f.pauses+1
+	}
 	f.lastInput = now
+}
+
+// visited takes the time since the last token. One that has waited for the end of a pause proves nothing.
+func (f *forecast) visited(c *Config, now clock.Instant, rotation time.Duration) {
+	if rotation < c.Token {
+		f.rotatedAt, f.pauses = now, 0
+	}
+}
+
+// overdue reports whether repeated pauses have outlasted the timeouts of the other nodes. This node's own expire much later,
+// because each starts only when it resumes. A single pause may have affected all nodes.
+func (f *forecast) overdue(c *Config, now clock.Instant) bool {
+	return f.pauses > 1 && now.Sub(f.rotatedAt) >= c.Token+c.Consensus
 }
 
 // noteOrigins takes the last rings of the members from a complete commit token. They are kept until a ring is installed,
@@ -70,4 +86,19 @@ func (m *Machine) absence() totem.Absence {
 		return totem.Absence{}
 	}
 	return m.forecast.absence(&m.members, m.recovery.oldRing, m.order.delivered.LT(m.recovery.oldHigh))
+}
+
+// withdrawIfOverdue forms a ring alone if the other members can continue without this node. Pacemaker needs a ring to record the
+// loss of quorum, and a quorum device needs one to decide.
+func (m *Machine) withdrawIfOverdue() {
+	if !m.forecast.overdue(&m.cfg, m.now) || m.cfg.Quorum == nil {
+		return
+	}
+	var others nodeSet
+	others.setMinus(m.members.memb, nodeSet{m.id})
+	if m.cfg.Quorum.Majority(others) && m.members.withdraw(m.id) {
+		m.log.Noticef("Repeated pauses have kept this node out of the ring for more than %d ms, forming a ring alone.",
+			(m.cfg.Token + m.cfg.Consensus).Milliseconds())
+		m.enterGather(ReasonConsensusTimeout)
+	}
 }

@@ -55,6 +55,9 @@ func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags
 	if h.Flags |= flags; m.detector.Isolated() && m.members.state == Operational {
 		h.Flags |= wire.HealthIsolated
 	}
+	if !m.members.memb.has(to) {
+		h.Ring = m.recovery.oldRing
+	}
 	from := m.control.beginExtension(m.id)
 	m.control = h.Append(m.control)
 	m.control = append(m.control, make([]byte, max(from+wire.HoldCancelLen+size-len(m.control), 0))...)
@@ -71,6 +74,10 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if m.detector.Isolated() && m.members.withdraw(m.id) {
 		m.emit(Output{Kind: Remaining})
 		m.enterGather(ReasonConsensusTimeout)
+	}
+	// While merges keep failing, no other frame tells an evicted node that the others have continued without it.
+	if h.Ring.Rep != 0 {
+		m.heardOn(h.Ring, from)
 	}
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)

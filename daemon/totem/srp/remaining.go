@@ -47,6 +47,8 @@ type forecast struct {
 	// See absence.go.
 	lastInput clock.Instant                 `handover:"-"`
 	paused    bool                          `handover:"-"`
+	rotatedAt clock.Instant                 `handover:"-"`
+	pauses    int                           `handover:"-"`
 	origins   map[totem.NodeID]totem.RingID `handover:"-"`
 }
 
@@ -170,6 +172,7 @@ func (m *Machine) tellRemaining() {
 	if m.members.state == Operational || len(m.members.memb) == 0 || !m.cfg.uses(ruleForecast) {
 		return
 	}
+	m.withdrawIfOverdue()
 	if m.forecast.revise(&m.cfg, m.now, &m.members, m.detector.Suspicion.Lost()) {
 		nodes := m.forecast.remaining
 		if len(nodes) == 1 && m.detector.Accused(m.now) {

@@ -41,6 +41,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return false
 	}
 
+	m.forecast.visited(&m.cfg, m.now, m.now.Sub(m.order.tokenAt))
 	mayAssign, early := m.beginShortcuts(t)
 	m.detectIdle(t.Seq)
 	rep := m.members.isRep(m.id)

@@ -18,11 +18,13 @@ import (
 //	18     u32    q
 //	22     u32[p] the nodes that respond to the sender much worse than a quorum does
 //	22+4p  u32[q] the nodes that the sender has quarantined
+//	then   12     ring    the last one that the sender has installed; optional
 type Health struct {
 	Flags             HealthFlags
 	Round             uint8
 	Uptime, Stall     time.Duration
 	Poor, Quarantined []totem.NodeID
+	Ring              totem.RingID
 }
 
 // HealthFlags are the flags of a [Health].
@@ -56,7 +58,11 @@ func (h *Health) Append(dst []byte) []byte {
 	dst = appendMillis(append(append32(dst, healthMagic, false), byte(h.Flags), h.Round), h.Uptime)
 	dst = appendMillis(dst, h.Stall)
 	dst = append32(append32(dst, uint32(len(h.Poor)), false), uint32(len(h.Quarantined)), false)
-	return appendNodes(appendNodes(dst, h.Poor, false), h.Quarantined, false)
+	dst = appendNodes(appendNodes(dst, h.Poor, false), h.Quarantined, false)
+	if h.Ring == (totem.RingID{}) {
+		return dst
+	}
+	return appendRing(dst, h.Ring, false)
 }
 
 // Parse reads a trailer, and reports whether it is a valid Health.
@@ -72,6 +78,10 @@ func (h *Health) Parse(trailer []byte, foreign bool) bool {
 	h.Stall = millis(trailer[10:], foreign)
 	h.Poor = nodes(h.Poor, trailer[healthLen:], p, foreign)
 	h.Quarantined = nodes(h.Quarantined, trailer[healthLen+4*p:], q, foreign)
+	h.Ring = totem.RingID{}
+	if rest := trailer[healthLen+4*(p+q):]; len(rest) >= ringIDLen {
+		h.Ring = ringID(rest, foreign)
+	}
 	return true
 }
 

@@ -39,6 +39,20 @@ func TestDetectorTrailers(t *testing.T) {
 	}
 }
 
+func TestHealthRingIsOptional(t *testing.T) {
+	var got Health
+	want := sampleHealth
+	want.Ring = sampleSlice.Ring
+	if !got.Parse(want.Append(nil), false) || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v is read as %+v", want, got)
+	}
+	for _, padding := range []int{0, ringIDLen - 1, 1000} {
+		if !got.Parse(append(sampleHealth.Append(nil), make([]byte, padding)...), false) || !reflect.DeepEqual(got, sampleHealth) {
+			t.Errorf("with %d bytes of padding: %+v", padding, got)
+		}
+	}
+}
+
 func TestSliceSets(t *testing.T) {
 	token, sets := Token{RTR: make([]RTR, 2)}, []SliceSet{6, SlicesOf(MaxFrame)}
 	plain := token.Append(nil)
