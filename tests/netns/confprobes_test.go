@@ -34,6 +34,10 @@ func confLogged(pattern string) func(*confLab) string {
 // confKnet is a fixture of two nodes over knet, with further keys as pairs of path and value.
 func confKnet(links int, pairs ...string) confFixture {
 	f := confFixture{nodes: 2, links: links, keys: confKeys{"totem.transport": Knet}, prepare: (*confLab).writeSecrets}
+	if links > 1 {
+		// A daemon that waits for the CPU delays the token, and its peer then avoids the link that it should prefer.
+		f.keys["system.sched_rr"], f.keys["system.move_to_root_cgroup"] = "yes", "no"
+	}
 	for pair := range slices.Chunk(pairs, 2) {
 		f.keys[pair[0]] = pair[1]
 	}
