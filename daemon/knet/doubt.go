@@ -98,6 +98,7 @@ func (h *Handle) suspect(l *link, now clock.Instant) {
 	if l.spared && l.host.trust() == trusted {
 		h.log.Infof("link: host: %d link: %d is losing packets; preferring other links for %d s", l.host.ID, l.local.id, l.spare/time.Second)
 	}
+	l.host.resetWindow(now)
 	h.ping(l, now, true)
 	l.live.Pinged(now)
 	l.live.Hurry(true)

@@ -84,6 +84,7 @@ type host struct {
 	cursor int         `handover:"-"`               // the position of the search for a relay to it
 
 	runs     incarnation.Peer `handover:"incarnations,optional"`
+	resetAt  clock.Instant    `handover:"-"` // see resetWindow
 	evidence Evidence         `handover:"-"`
 
 	tunnels bool        `handover:"tunnels,optional"` // it tells nozzle frames from other messages

@@ -2,6 +2,7 @@ package knet
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/incarnation"
@@ -44,5 +45,16 @@ func (h *Handle) reject(n *host, p []byte, from netip.Addr) {
 		if challenge && l != nil && l.local.socket != nil {
 			h.ping(l, h.in.now, true)
 		}
+	}
+}
+
+// resetInterval limits resetWindow, because a reset also discards the message that is being reassembled.
+const resetInterval = 5 * time.Second
+
+// resetWindow makes the next ping clear the duplicate window of a peer that knows no incarnations. Another daemon with this node's
+// address may have moved that window ahead, and libknet then discards all fragmented messages until this one has caught up.
+func (h *host) resetWindow(now clock.Instant) {
+	if h.handle.env.Incarnation != 0 && !h.runs.Known() && now.Sub(h.resetAt) >= resetInterval {
+		h.told, h.resetAt = false, now
 	}
 }

@@ -2,6 +2,7 @@ package knet
 
 import (
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,26 @@ func TestLatePortUnreachable(t *testing.T) {
 	a.Send(all("still there"))
 	w.RunFor(time.Millisecond)
 	b.expect("still there")
+}
+
+// A clone has taken over from a daemon that had sent more, and the peer cannot tell them apart.
+func TestRetransmitResetsWindowOfPeer(t *testing.T) {
+	w := newWorld(t, 2, 1, nil)
+	w.RunFor(6 * time.Second)
+	a, b := w.nodes[0], w.nodes[1]
+	a.env.Incarnation, a.out.seq = 1, 1000
+	a.Send(all("original"))
+	w.RunFor(time.Second)
+	b.expect("original")
+
+	fragmented := strings.Repeat("x", 5000)
+	a.out.seq = 10
+	a.Send(all(fragmented))
+	w.RunFor(time.Second)
+	b.expect()
+	a.Send([]Message{{Data: []byte(fragmented), Again: true}})
+	w.RunFor(time.Second)
+	b.expect(fragmented)
 }
 
 func TestRoundTripAgesByTheClock(t *testing.T) {

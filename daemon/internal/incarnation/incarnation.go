@@ -74,6 +74,9 @@ func (p *Peer) Accepts(now clock.Instant, id ID) bool {
 	return true
 }
 
+// Known reports whether the node's packets carry an incarnation.
+func (p *Peer) Known() bool { return p.current.id != 0 }
+
 // Responded takes the response to a challenge that was sent at a time.
 func (p *Peer) Responded(now, sent clock.Instant, id ID) {
 	current := &p.current
