@@ -45,8 +45,14 @@ func TestShortPausesBesideAFailedHost(t *testing.T) {
 // A node that works for moments keeps restarting its own timeouts, long after the others have evicted it.
 func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
 	t.Parallel()
-	first, count := seed.Range(t, 1, seedCount(80))
-	for n := first; n < first+count; n++ {
+	seeds := []uint64{
+		109, // only probes name the ring of the majority
+		504, // the notification waits for a synchronization that never ends
+	}
+	for n := range uint64(80) {
+		seeds = append(seeds, n+1)
+	}
+	for _, n := range seeds {
 		s, r := faults.DrawAny(2*n+1), rand.New(rand.NewPCG(n, 1))
 		f := fault.Fault{Kind: []fault.Kind{fault.SlowCPU, fault.Flap}[n%2], Node: s.Writer, Down: between(r, s.TokenTimeout(), 2*s.TokenTimeout())}
 		f.Period = f.Down + between(r, 10*time.Millisecond, 130*time.Millisecond)

@@ -94,13 +94,15 @@ func (e *Engine) lose() {
 }
 
 // noticeExpired tells clients of a loss. During a synchronisation that can bring the quorum back it waits: the decision at the end is
-// told anyway. If it cannot, the end has nothing new, see announce.
+// told anyway. If it cannot, the end has nothing new, see announce. It waits for one token timeout at most, because the end may never come.
 func (e *Engine) noticeExpired() {
-	e.noticeDue = e.syncing && !e.tooFew && e.enough(true)
-	if !e.noticeDue {
-		e.announce()
-		e.noticed = e.syncing
+	e.noticeDue = !e.noticeDue && e.syncing && !e.tooFew && e.enough(true)
+	if e.noticeDue {
+		e.notice.start(e.api, e.readMillis("runtime.config.totem.token", defaultAgreement), e.noticeExpired)
+		return
 	}
+	e.announce()
+	e.noticed = e.syncing
 }
 
 // Confchg takes word of a new ring.

@@ -99,6 +99,7 @@ func (m *Machine) withdrawIfOverdue() {
 	if m.cfg.Quorum.Majority(others) && m.members.withdraw(m.id) {
 		m.log.Noticef("Repeated pauses have kept this node out of the ring for more than %d ms, forming a ring alone.",
 			(m.cfg.Token + m.cfg.Consensus).Milliseconds())
+		m.emit(Output{Kind: Remaining})
 		m.enterGather(ReasonConsensusTimeout)
 	}
 }
