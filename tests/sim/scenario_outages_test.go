@@ -4,10 +4,12 @@ package sim
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/seed"
 )
@@ -76,6 +78,20 @@ func TestSharedPausesEvictNobody(t *testing.T) {
 		}
 		if _, a := available(t, s); a.score.Resets.DLM != 0 {
 			t.Errorf("%v: %v", s, a.score)
+		}
+	}
+}
+
+// The other of two nodes can continue only with the vote of a quorum device.
+func TestPausingNodeYieldsToQuorumDevice(t *testing.T) {
+	t.Parallel()
+	for device, want := range map[string]bool{"": false, faults.FFSplit: true} {
+		s := fiveMinutes(1, 2, 200, fault.Fault{Kind: fault.SlowCPU, Node: 2, Down: 1900 * time.Millisecond, Period: 1901 * time.Millisecond})
+		s.Token, s.Device, s.Duration = time.Second, device, 20*time.Second
+		var log strings.Builder
+		_, a := runScenario(s, Options{Log: &log, LogLevel: logsys.Notice})
+		if withdrew := strings.Contains(log.String(), "Repeated pauses"); withdrew != want || a.score.Owners != 0 {
+			t.Errorf("%v: withdrew: %v, %v", s, withdrew, a.score)
 		}
 	}
 }
