@@ -176,12 +176,26 @@ func (w *world) allSend(perSecond, total int) []latencies {
 	return result
 }
 
+// lockInTurn times rounds in which the first and the last node each send a lock and an unlock, and wait for their own deliveries.
+func (w *world) lockInTurn(rounds int) (l latencies) {
+	last := totem.NodeID(len(w.nodes))
+	for range rounds {
+		start := w.now
+		for _, id := range []totem.NodeID{1, 1, last, last} {
+			w.transfer(id, id)
+		}
+		l = append(l, w.now.Sub(start))
+	}
+	return l
+}
+
 func TestShortcutsSlowNothingDown(t *testing.T) {
 	const ms = time.Millisecond
 	for _, p := range []topology{uniform(2, ms), uniform(3, ms), uniform(5, ms), uniform(8, ms), uniform(16, ms), sites("aaaabbbb", 5*ms), sites("aab", 5*ms), sites("aaaab", 20*ms)} {
 		for load, run := range map[string]func(*world) []latencies{
-			"10 a second":   func(w *world) []latencies { return w.allSend(10, 1000) },
-			"1000 a second": func(w *world) []latencies { return w.allSend(1000, 4000) },
+			"10 a second":       func(w *world) []latencies { return w.allSend(10, 1000) },
+			"1000 a second":     func(w *world) []latencies { return w.allSend(1000, 4000) },
+			"alternating locks": func(w *world) []latencies { return []latencies{w.lockInTurn(100)[20:]} }, // after the first samples
 			"safe": func(w *world) []latencies {
 				w.node(1).src.guarantee, w.node(2).src.guarantee = totem.Safe, totem.Safe
 				return []latencies{w.converse(2, 1, 100, 0)}

@@ -24,6 +24,9 @@ type Traffic struct {
 	frames, confirmed, visits int
 	senders                   []totem.NodeID // ascending
 	doubts                    int            // good samples that are still required
+	// repeats counts the frames that have the same sender as the last.
+	repeats int
+	last    totem.NodeID
 }
 
 // Frame takes a new message of any node.
@@ -31,6 +34,10 @@ func (t *Traffic) Frame(from totem.NodeID, safe bool) {
 	if t.frames++; safe {
 		t.Confirm()
 	}
+	if from == t.last {
+		t.repeats++
+	}
+	t.last = from
 	if i, found := slices.BinarySearch(t.senders, from); !found {
 		t.senders = slices.Insert(t.senders, i, from)
 	}
@@ -80,8 +87,13 @@ func (t *Traffic) near(rotation time.Duration, distances Distances, majority Maj
 	if last == len(nearest) {
 		return false
 	}
+	receipts, _ := distances.RoundTrip(nearest[last])
+	// Two nodes that send in runs wait for their own messages, as dlm_controld does for a lock. The confirmation takes another hop.
+	if len(t.senders) == 2 && 3*t.repeats >= t.frames {
+		return 100*(sum+receipts*3/2) <= nearPercent*rotation
+	}
 	pair := len(t.senders) <= 2
-	if receipts, _ := distances.RoundTrip(nearest[last]); !pair || !majority(t.senders) {
+	if !pair || !majority(t.senders) {
 		sum += receipts
 	}
 	// A response just misses the token that came with its request, so two nodes that take turns need up to three rotations for
