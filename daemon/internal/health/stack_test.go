@@ -91,7 +91,7 @@ func TestWatchdogLimits(t *testing.T) {
 		{proxmox, 3000, defaultSyncTimeout, `\[]`},
 		{proxmox, 10000, defaultSyncTimeout, "sync_timeout adds 30s"},
 		{sbd, 3000, 0, `\[]`},
-		{sbd, 3000, defaultSyncTimeout, "stonith-watchdog-timeout.* 84.*SBD_WATCHDOG_TIMEOUT.* 42.*ok-to-stop"},
+		{sbd, 3000, defaultSyncTimeout, "stonith-watchdog-timeout.* 84.*SBD_WATCHDOG_TIMEOUT.* 42.*no-quorum-policy=suicide.*ok-to-stop"},
 	} {
 		list := examineWatchdog(&config.Params{TokenMs: x.token, ConsensusMs: x.token * 6 / 5}, x.device, x.host)
 		if got := fmt.Sprint(x.host.withPrecautions(list)); !regexp.MustCompile(x.want).MatchString(got) {

@@ -16,6 +16,9 @@ const (
 	proxmoxDetection = 30 * time.Second
 
 	defaultSyncTimeout = 30 * time.Second
+
+	// quorumPolicy completes the advice on sbd's timeouts, which alone do not cover a daemon that reports its loss of quorum late.
+	quorumPolicy = " With watchdog-only fencing, also set no-quorum-policy=suicide."
 )
 
 // deviceWait returns how long a new membership may wait for the vote of corosync-qdevice.
@@ -53,7 +56,7 @@ func examineWatchdog(p *config.Params, deviceWait time.Duration, s *stack) []fin
 	return []finding{{"watchdog-short", fmt.Sprintf("%s, but the sbd watchdog timeout is only %v", stall(p.Notice()), s.sbdTimeout),
 		"A single node failure can make sbd reset all surviving nodes.",
 		fmt.Sprintf("If Pacemaker's stonith-watchdog-timeout is set, first raise it to at least %d, or resources can run twice. "+
-			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed)}}
+			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed) + quorumPolicy}}
 }
 
 // examineTakeover reports that Pacemaker may start the resources of a node before sbd has reset it.
@@ -68,7 +71,7 @@ func examineTakeover(p *config.Params, s *stack) []finding {
 	}
 	return []finding{{"watchdog-short", fmt.Sprintf("stonith-watchdog-timeout is %v, but sbd may take %v to reset an evicted node", takeover, reset),
 		"Its resources can run twice.",
-		fmt.Sprintf("Raise Pacemaker's stonith-watchdog-timeout to at least %.0f.", max(2*s.sbdTimeout, reset+p.Token()+time.Second).Seconds())}}
+		fmt.Sprintf("Raise Pacemaker's stonith-watchdog-timeout to at least %.0f.", max(2*s.sbdTimeout, reset+p.Token()+time.Second).Seconds()) + quorumPolicy}}
 }
 
 // stopsDaemon matches the remedies that take a node out of the cluster.
