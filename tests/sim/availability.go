@@ -20,6 +20,7 @@ type availability struct {
 	faults.Gaps
 	lostQuorum, evicted bool
 	score               clients.Score // of the whole run
+	run                 clients.Run
 }
 
 // scenarioPlan returns the cluster of a scenario.
@@ -56,7 +57,7 @@ func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
 		run.Traces = append(run.Traces, k.finishTrace())
 	}
 	s.Pinned = !c.Plan.Impostor && len(s.Faults) == 1 // while the original is unreachable, the clone passes for its restart
-	a.score = c.checkContract(s, run)
+	a.run, a.score = run, c.checkContract(s, run)
 	return c.Judge(), a
 }
 

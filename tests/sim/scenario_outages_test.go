@@ -44,24 +44,52 @@ func TestShortPausesBesideAFailedHost(t *testing.T) {
 	}
 }
 
+// intermittent draws a node on a saturated link that works only for moments. Its outages last for at least a percentage of the token timeout.
+func intermittent(n uint64, percent int) faults.Scenario {
+	s, r := faults.DrawAny(2*n+1), rand.New(rand.NewPCG(n, 1))
+	f := fault.Fault{Kind: []fault.Kind{fault.SlowCPU, fault.Flap}[n%2], Node: s.Writer, Down: between(r, s.TokenTimeout()*time.Duration(percent)/100, 2*s.TokenTimeout())}
+	f.Period = f.Down + between(r, 10*time.Millisecond, 130*time.Millisecond)
+	saturated := fault.Fault{Kind: fault.Saturated, Node: f.Node, BitsPerSecond: 100_000_000, Delay: 20 * time.Millisecond, Percent: 150}
+	s.Faults, s.CNodes, s.Duration = []fault.Fault{f, saturated}, nil, 30*time.Second
+	return s
+}
+
 // A node that works for moments keeps restarting its own timeouts, long after the others have evicted it.
 func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
 	t.Parallel()
 	seeds := []uint64{
 		109, // only probes name the ring of the majority
 		504, // the notification waits for a synchronization that never ends
+		// The consensus timeout splits the majority, because single JOINs have arrived.
+		295, 329, 519, 553, 587,
 	}
 	for n := range uint64(80) {
 		seeds = append(seeds, n+1)
 	}
 	for _, n := range seeds {
-		s, r := faults.DrawAny(2*n+1), rand.New(rand.NewPCG(n, 1))
-		f := fault.Fault{Kind: []fault.Kind{fault.SlowCPU, fault.Flap}[n%2], Node: s.Writer, Down: between(r, s.TokenTimeout(), 2*s.TokenTimeout())}
-		f.Period = f.Down + between(r, 10*time.Millisecond, 130*time.Millisecond)
-		saturated := fault.Fault{Kind: fault.Saturated, Node: f.Node, BitsPerSecond: 100_000_000, Delay: 20 * time.Millisecond, Percent: 150}
-		s.Faults, s.CNodes, s.Duration = []fault.Fault{f, saturated}, nil, 30*time.Second
+		s := intermittent(n, 100)
 		if _, a := runScenario(s, Options{LogLevel: -1}); a.score.Owners != 0 {
 			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}
+
+// A daemon can report its loss of quorum only while it runs. The stonith-watchdog-timeout that docs/timeouts.md advises, together
+// with no-quorum-policy=suicide, must allow for that.
+func TestAdvisedFencingOutlastsStaleQuorum(t *testing.T) {
+	t.Parallel()
+	const reset = 4 * time.Second
+	seeds := []uint64{166, 350, 358, 568} // these need the policy
+	first, count := seed.Range(t, 1, seedCount(16))
+	for n := range count {
+		seeds = append(seeds, first+n)
+	}
+	for _, n := range seeds {
+		s := intermittent(n, 50)
+		takeover := 2 * (s.FailureTimeout() + 5*time.Second)
+		s.Duration = 2 * takeover
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum()+reset >= takeover {
+			t.Errorf("seed %d: %v: quorum outlasts the eviction by %v", n, s, a.run.StaleQuorum())
 		}
 	}
 }

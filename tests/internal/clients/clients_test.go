@@ -70,3 +70,16 @@ func TestOrderOfScores(t *testing.T) {
 		}
 	}
 }
+
+func TestStaleQuorum(t *testing.T) {
+	evict := change(8*sec, 1, Quorate, SetOf(3), 1, 2)
+	for want, minority := range map[time.Duration]Trace{
+		0:        {{At: 7 * sec, Kind: Inquorate}},
+		6 * sec:  {{At: sec, Kind: Inquorate}, {At: 2 * sec, Kind: Quorate, Nodes: SetOf(1, 2, 3)}, {At: 14 * sec, Kind: Inquorate}},
+		22 * sec: nil,
+	} {
+		if got := (Run{Traces: []Trace{evict, evict, minority}, To: 30 * sec}).StaleQuorum(); got != want {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}

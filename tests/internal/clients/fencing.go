@@ -89,3 +89,20 @@ func (r Run) twoOwners(lost []LostCommit) (owners Set) {
 	}
 	return owners
 }
+
+// StaleQuorum returns the longest time from an eviction until the node reports its loss of quorum, or is a member again.
+// With no-quorum-policy=suicide, its resources run for that long.
+func (r Run) StaleQuorum() (longest time.Duration) {
+	for _, a := range r.absences() {
+		stale := a.to - a.from
+		for e, quorate := range r.Traces[a.node-1].withQuorum() {
+			if e.At <= a.from && quorate {
+				stale = a.to - a.from
+			} else if !quorate {
+				stale = min(stale, e.At-a.from)
+			}
+		}
+		longest = max(longest, stale)
+	}
+	return longest
+}

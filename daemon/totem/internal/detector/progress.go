@@ -348,10 +348,21 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
 		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-grace && !slices.Contains(p.report.Poor, d.cfg.Self)
 	})
-	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(silent) {
+	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(append(d.givenUp(candidates), silent...)) {
 		return nil
 	}
 	return silent
+}
+
+// givenUp returns the members that this node has declared failed, but that may still be running. Its consensus timeout spares
+// those of which a single JOIN has arrived, so it can split the quorum that continues without it.
+func (d *Detector) givenUp(candidates []totem.NodeID) (nodes []totem.NodeID) {
+	for _, m := range d.terms.members {
+		if !slices.Contains(candidates, m.id) && !slices.Contains(d.quarantine.withdrawn, m.id) {
+			nodes = append(nodes, m.id)
+		}
+	}
+	return nodes
 }
 
 // Stall returns how long delivery has been stalled, or 0.
