@@ -21,6 +21,10 @@ import (
 // defaultAgreement is how long newcomers that have not told their votes can uphold a decision, where the token timeout is unknown.
 const defaultAgreement = time.Second
 
+func (e *Engine) tokenTimeout() time.Duration {
+	return e.readMillis("runtime.config.totem.token", defaultAgreement)
+}
+
 // Remaining takes word that the node has no ring, and that the next one will have no others than nodes. Without any, the node
 // withdraws in favour of a majority. It cannot wait for a quorum device to confirm that, which waits for the majority's new ring.
 func (e *Engine) Remaining(nodes []totem.NodeID) {
@@ -42,7 +46,7 @@ func (e *Engine) weigh(nodes []totem.NodeID) {
 	case !e.enough(true):
 		e.lose()
 	case !e.agreement.running() && !e.enough(false):
-		e.agreement.start(e.api, e.readMillis("runtime.config.totem.token", defaultAgreement), e.agreementExpired)
+		e.agreement.start(e.api, e.tokenTimeout(), e.agreementExpired)
 	}
 }
 
@@ -98,7 +102,7 @@ func (e *Engine) lose() {
 func (e *Engine) noticeExpired() {
 	e.noticeDue = !e.noticeDue && e.syncing && !e.tooFew && e.enough(true)
 	if e.noticeDue {
-		e.notice.start(e.api, e.readMillis("runtime.config.totem.token", defaultAgreement), e.noticeExpired)
+		e.notice.start(e.api, e.tokenTimeout(), e.noticeExpired)
 		return
 	}
 	e.announce()

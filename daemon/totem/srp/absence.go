@@ -96,10 +96,8 @@ func (m *Machine) withdrawIfOverdue() {
 	}
 	var others nodeSet
 	others.setMinus(m.members.memb, nodeSet{m.id})
-	if (m.cfg.QuorumDevice && len(others) > 0 || m.cfg.Quorum.Majority(others)) && m.members.withdraw(m.id) {
+	if (m.cfg.QuorumDevice && len(others) > 0 || m.cfg.Quorum.Majority(others)) && m.withdraw() {
 		m.log.Noticef("Repeated pauses have kept this node out of the ring for more than %d ms, forming a ring alone.",
 			(m.cfg.Token + m.cfg.Consensus).Milliseconds())
-		m.emit(Output{Kind: Remaining})
-		m.enterGather(ReasonConsensusTimeout)
 	}
 }

@@ -71,9 +71,8 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 		return false
 	}
 	m.detector.Probed(m.now, from, m.members.memb.has(from), &h)
-	if m.detector.Isolated() && m.members.withdraw(m.id) {
-		m.emit(Output{Kind: Remaining})
-		m.enterGather(ReasonConsensusTimeout)
+	if m.detector.Isolated() {
+		m.withdraw()
 	}
 	// While merges keep failing, no other frame tells an evicted node that the others have continued without it.
 	if h.Ring.Rep != 0 {
@@ -88,6 +87,16 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if !h.Flags.Has(wire.HealthReply) {
 		m.sendProbe(from, h.Round, wire.HealthReply, min(len(trailer), largeProbe))
 	}
+	return true
+}
+
+// withdraw gives up quorum and starts a ring alone. It returns false if no other node was a candidate.
+func (m *Machine) withdraw() bool {
+	if !m.members.withdraw(m.id) {
+		return false
+	}
+	m.emit(Output{Kind: Remaining})
+	m.enterGather(ReasonConsensusTimeout)
 	return true
 }
 
