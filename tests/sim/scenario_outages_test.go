@@ -10,6 +10,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/logsys"
+	"github.com/corosync-go/corosync/tests/internal/clients"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 	"github.com/corosync-go/corosync/tests/seed"
 )
@@ -120,6 +121,30 @@ func TestPausingNodeYieldsToQuorumDevice(t *testing.T) {
 		_, a := runScenario(s, Options{Log: &log, LogLevel: logsys.Notice})
 		if withdrew := strings.Contains(log.String(), "Repeated pauses"); withdrew != want || a.score.Owners != 0 {
 			t.Errorf("%v: withdrew: %v, %v", s, withdrew, a.score)
+		}
+	}
+}
+
+// One host has hung, so the quorum needs a node that keeps exceeding the token timeout. Upstream's timeouts tolerate that.
+func TestNeededNodeDoesNotWithdraw(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(60) {
+		s, r := fiveMinutes(n, 3, 200, fault.Fault{Kind: fault.Pause, Node: 1 + int(n%2)}), rand.New(rand.NewPCG(n, 1))
+		f := fault.Fault{Kind: fault.SlowCPU, Node: 2 - int(n%2)}
+		switch n % 3 {
+		case 1:
+			f.Kind = fault.Flap
+		case 2:
+			s.Nodes, s.Device = 2, faults.FFSplit
+		}
+		f.Down = between(r, s.TokenTimeout(), s.TokenTimeout()*11/10)
+		f.Period = f.Down + between(r, 100*time.Millisecond, time.Second)
+		s.Duration, s.Faults = 25*time.Second, append(s.Faults, f)
+		_, a := runScenario(s, Options{LogLevel: -1})
+		for _, e := range a.run.Traces[f.Node-1] {
+			if e.Kind == clients.Inquorate && e.At < a.run.To {
+				t.Errorf("seed %d: %v: quorum is lost after %v", n, s, e.At-a.run.From)
+			}
 		}
 	}
 }

@@ -31,14 +31,17 @@ func (f *forecast) running(c *Config, now clock.Instant) {
 // visited takes the time since the last token. One that has waited for the end of a pause proves nothing.
 func (f *forecast) visited(c *Config, now clock.Instant, rotation time.Duration) {
 	if rotation < c.Token {
-		f.rotatedAt, f.pauses = now, 0
+		f.rotatedAt, f.pauses, f.accused = now, 0, false
 	}
 }
 
+// accuse takes a report that other nodes wait for this one, and can continue without it.
+func (f *forecast) accuse() { f.accused = true }
+
 // overdue reports whether repeated pauses have outlasted the timeouts of the other nodes. This node's own expire much later,
-// because each starts only when it resumes. A single pause may have affected all nodes.
+// because each starts only when it resumes. Without an accusation, the others may have paused too, or may need this node's votes.
 func (f *forecast) overdue(c *Config, now clock.Instant) bool {
-	return f.pauses > 1 && now.Sub(f.rotatedAt) >= c.Token+c.Consensus
+	return f.pauses > 1 && f.accused && now.Sub(f.rotatedAt) >= c.Token+c.Consensus
 }
 
 // noteOrigins takes the last rings of the members from a complete commit token. They are kept until a ring is installed,

@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -77,6 +78,10 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	// While merges keep failing, no other frame tells an evicted node that the others have continued without it.
 	if h.Ring.Rep != 0 {
 		m.heardOn(h.Ring, from)
+	}
+	// A quorum device can let any running node continue, without the majority that it takes to find this one poor.
+	if slices.Contains(h.Poor, m.id) || m.cfg.QuorumDevice && h.Stall > 0 && !h.Flags.Has(wire.HealthReply) {
+		m.forecast.accuse()
 	}
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)

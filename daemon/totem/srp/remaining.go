@@ -49,6 +49,7 @@ type forecast struct {
 	paused    bool                          `handover:"-"`
 	rotatedAt clock.Instant                 `handover:"-"`
 	pauses    int                           `handover:"-"`
+	accused   bool                          `handover:"-"`
 	origins   map[totem.NodeID]totem.RingID `handover:"-"`
 }
 

@@ -102,7 +102,12 @@ func (d *Detector) Heard(now clock.Instant, from totem.NodeID, member bool, trai
 		d.unanswered = 0
 	}
 	d.matrix.Heard(now, from)
-	wire.ParseHearings(trailer, 0, foreign, func(h *wire.Hearing) { d.matrix.Take(now, h) })
+	wire.ParseHearings(trailer, 0, foreign, func(h *wire.Hearing) {
+		d.matrix.Take(now, h)
+		if p := d.progress.paths.find(from); p != nil && h.Node == from {
+			p.unheard = append(p.unheard[:0], h.Deaf...)
+		}
+	})
 	return d.Suspicion.heard(now, from, trailer, foreign)
 }
 
@@ -133,6 +138,9 @@ func (d *Detector) Gathering(now clock.Instant) {
 func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) {
 	for _, id := range members {
 		d.matrix.Know(id)
+	}
+	for _, p := range d.progress.paths.all {
+		p.unheard = nil
 	}
 	d.countEvictions(now, members, failed)
 	d.quarantine.installed(now, members, failed)

@@ -44,6 +44,8 @@ type path struct {
 
 	report     wire.Health
 	reportedAt clock.Instant
+	// unheard are the nodes from which the peer receives nothing, by its last connectivity report.
+	unheard []totem.NodeID
 }
 
 func (p *path) misses() int { return bits.OnesCount64(p.missed) }

@@ -325,46 +325,6 @@ func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool 
 	return d.Replies(id) && d.progress.paths.find(id).answered&latest(d.cfg.patience()+2) == 0
 }
 
-// abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
-func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
-	since := d.progress.since
-	if to := d.progress.stallTo; to != 0 && since.Sub(to) < probeAfter {
-		since = d.progress.stallFrom // the others may not have seen the end of that stall
-	}
-	for _, p := range d.progress.paths.all {
-		if p.report.Stall > 0 && slices.Contains(p.report.Poor, d.cfg.Self) {
-			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier
-		}
-	}
-	limit := d.cfg.detection() + grace/2
-	if now < d.stallsAt() || now.Sub(max(since, d.progress.settledAt)) < limit || d.cfg.Quorate == nil {
-		return nil
-	}
-	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
-		p := d.progress.paths.find(id)
-		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
-			return true
-		}
-		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
-		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-grace && !slices.Contains(p.report.Poor, d.cfg.Self)
-	})
-	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(append(d.givenUp(candidates), silent...)) {
-		return nil
-	}
-	return silent
-}
-
-// givenUp returns the members that this node has declared failed, but that may still be running. Its consensus timeout spares
-// those of which a single JOIN has arrived, so it can split the quorum that continues without it.
-func (d *Detector) givenUp(candidates []totem.NodeID) (nodes []totem.NodeID) {
-	for _, m := range d.terms.members {
-		if !slices.Contains(candidates, m.id) && !slices.Contains(d.quarantine.withdrawn, m.id) {
-			nodes = append(nodes, m.id)
-		}
-	}
-	return nodes
-}
-
 // Stall returns how long delivery has been stalled, or 0.
 func (d *Detector) Stall(now clock.Instant) time.Duration {
 	if now < d.stallsAt() {

@@ -1,0 +1,65 @@
+package detector
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// This file makes a node give up quorum when the others evict it, but cannot tell it so.
+
+// abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
+func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
+	since := d.progress.since
+	if to := d.progress.stallTo; to != 0 && since.Sub(to) < probeAfter {
+		since = d.progress.stallFrom // the others may not have seen the end of that stall
+	}
+	for _, p := range d.progress.paths.all {
+		if p.report.Stall > 0 && slices.Contains(p.report.Poor, d.cfg.Self) {
+			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier
+		}
+	}
+	limit := d.cfg.detection() + grace/2
+	if now < d.stallsAt() || now.Sub(max(since, d.progress.settledAt)) < limit || d.cfg.Quorate == nil {
+		return nil
+	}
+	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
+		p := d.progress.paths.find(id)
+		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
+			return true
+		}
+		if len(p.unheard) > 0 && !d.backed(id) && !d.cfg.Quorate(d.membersExcept(p.unheard)) {
+			return true // it needs this node
+		}
+		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
+		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-grace && !slices.Contains(p.report.Poor, d.cfg.Self)
+	})
+	// The consensus timeout spares the nodes of which a single JOIN has arrived, so part of their quorum may have failed already.
+	others := silent
+	if slices.ContainsFunc(silent, d.backed) {
+		others = append(d.membersExcept(candidates), silent...)
+	}
+	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(others) {
+		return nil
+	}
+	return silent
+}
+
+// backed reports whether a peer has shown that it has a quorum without this node. Silence alone does not: the peer may be the only
+// other survivor of a failure.
+func (d *Detector) backed(id totem.NodeID) bool {
+	p := d.progress.paths.find(id)
+	heard := d.membersExcept(p.unheard)
+	return slices.Contains(p.report.Poor, d.cfg.Self) || slices.Contains(p.unheard, d.cfg.Self) && d.cfg.Quorate(heard)
+}
+
+// membersExcept returns the other members of the last ring, without some nodes and those that have announced their exit.
+func (d *Detector) membersExcept(omitted []totem.NodeID) (nodes []totem.NodeID) {
+	for _, m := range d.terms.members {
+		if !slices.Contains(omitted, m.id) && !slices.Contains(d.quarantine.withdrawn, m.id) {
+			nodes = append(nodes, m.id)
+		}
+	}
+	return nodes
+}
