@@ -4,6 +4,7 @@ package sim
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -145,6 +146,31 @@ func TestNeededNodeDoesNotWithdraw(t *testing.T) {
 			if e.Kind == clients.Inquorate && e.At < a.run.To {
 				t.Errorf("seed %d: %v: quorum is lost after %v", n, s, e.At-a.run.From)
 			}
+		}
+	}
+}
+
+// A host hangs during the first of two pauses of another node, whose queue then holds accusations that are no longer true.
+func TestOutdatedAccusationCostsNoQuorum(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(40) {
+		s := fiveMinutes(n, 3, 200, fault.Fault{})
+		s.Transport = []string{"udpu", "knet"}[n%2]
+		c := New(n, scenarioPlan(s), Options{LogLevel: -1})
+		c.Start()
+		c.runUntil(c.bound(), c.formed)
+		traffic, pause := c.startTraffic(s.Traffic), s.TokenTimeout()*11/10
+		c.run(time.Second)
+		c.world.After(between(c.rnd, pause/2, s.TokenTimeout()*9/10), c.hosts[2].proc.stand)
+		for range 2 {
+			c.hosts[1].proc.stand()
+			c.run(pause)
+			c.hosts[1].proc.goOn()
+			c.run([]time.Duration{60 * time.Millisecond, 150 * time.Millisecond, time.Second}[n%3])
+		}
+		c.run(2 * s.FailureTimeout())
+		if slices.ContainsFunc(traffic[0].trace, func(e clients.Event) bool { return e.Kind == clients.Inquorate }) {
+			t.Errorf("seed %d: the healthy node has lost quorum", n)
 		}
 	}
 }

@@ -20,10 +20,16 @@ func restarted(id totem.NodeID, ring, last totem.RingID) bool {
 	return ring.Rep == id && (step%ringStep != 0 || step > reservation)
 }
 
+// briefRun is two rounds of probes. A node that runs for longer between its pauses is told of an eviction.
+const briefRun = 200 * time.Millisecond
+
 // running takes the time of an input. The pause timer causes several per token timeout.
 func (f *forecast) running(c *Config, now clock.Instant) {
 	if gap := now.Sub(f.lastInput); f.lastInput != 0 && gap >= c.Token {
-		f.paused, f.pauses = f.paused || gap >= c.Consensus, f.pauses+1
+		f.lastRun = f.lastInput.Sub(f.resumedAt)
+		f.paused, f.pauses, f.resumedAt = f.paused || gap >= c.Consensus, f.pauses+1, now
+	} else if now.Sub(f.resumedAt) >= briefRun {
+		f.pauses = 0
 	}
 	f.lastInput = now
 }
@@ -35,8 +41,13 @@ func (f *forecast) visited(c *Config, now clock.Instant, rotation time.Duration)
 	}
 }
 
-// accuse takes a report that other nodes wait for this one, and can continue without it.
-func (f *forecast) accuse() { f.accused = true }
+// probed takes whether a probe says that other nodes wait for this one, and can continue without it. A quorum device can let any
+// running node do so, without the majority that it takes to find this one poor.
+func (f *forecast) probed(c *Config, h *wire.Health) {
+	if h.Stall > 0 && h.Ring.Rep == 0 {
+		f.accused = slices.Contains(h.Poor, c.NodeID) || c.QuorumDevice && (f.accused || !h.Flags.Has(wire.HealthReply))
+	}
+}
 
 // overdue reports whether repeated pauses have outlasted the timeouts of the other nodes. This node's own expire much later,
 // because each starts only when it resumes. Without an accusation, the others may have paused too, or may need this node's votes.
@@ -95,6 +106,11 @@ func (m *Machine) absence() totem.Absence {
 // loss of quorum, and a quorum device needs one to decide.
 func (m *Machine) withdrawIfOverdue() {
 	if !m.forecast.overdue(&m.cfg, m.now) || m.cfg.Quorum == nil {
+		return
+	}
+	// The accusation is from before the pause. Half of the expected run is left for a reply that retracts it.
+	if at := m.forecast.resumedAt.Add(m.forecast.lastRun / 2); m.now < at {
+		m.timers.advance(timerPause, at)
 		return
 	}
 	var others nodeSet

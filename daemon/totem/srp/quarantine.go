@@ -1,7 +1,6 @@
 package srp
 
 import (
-	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -79,10 +78,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if h.Ring.Rep != 0 {
 		m.heardOn(h.Ring, from)
 	}
-	// A quorum device can let any running node continue, without the majority that it takes to find this one poor.
-	if slices.Contains(h.Poor, m.id) || m.cfg.QuorumDevice && h.Stall > 0 && !h.Flags.Has(wire.HealthReply) {
-		m.forecast.accuse()
-	}
+	m.forecast.probed(&m.cfg, &h)
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)
 	}

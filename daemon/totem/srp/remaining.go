@@ -48,6 +48,8 @@ type forecast struct {
 	lastInput clock.Instant                 `handover:"-"`
 	paused    bool                          `handover:"-"`
 	rotatedAt clock.Instant                 `handover:"-"`
+	resumedAt clock.Instant                 `handover:"-"`
+	lastRun   time.Duration                 `handover:"-"`
 	pauses    int                           `handover:"-"`
 	accused   bool                          `handover:"-"`
 	origins   map[totem.NodeID]totem.RingID `handover:"-"`
