@@ -153,10 +153,9 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	}
 }
 
-// abstain applies to a node with a fault of its own. If it waits for the CPU or loses probes on all paths, a peer must be a
-// culprit throughout its timeout, because in an overloaded cluster each is for a moment. If it misses probes on most paths, the
-// peer's must not be the best.
-func (t *paths) abstain(patience int, starved bool, culprits []totem.NodeID) {
+// abstain applies to a node with a fault of its own. If it is overloaded, a peer must be a culprit throughout its timeout,
+// because in an overloaded cluster each is for a moment. If it misses probes on most paths, the peer's must not be the best.
+func (t *paths) abstain(patience int, overloaded bool, culprits []totem.NodeID) {
 	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & latest(2*patience)) }
 	fewest := window
 	for _, p := range t.all {
@@ -164,7 +163,7 @@ func (t *paths) abstain(patience int, starved bool, culprits []totem.NodeID) {
 	}
 	for _, p := range t.all {
 		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin
-		if (starved || t.background > 0) && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window {
+		if overloaded && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window {
 			p.inconclusiveAt = p.repliedAt
 		}
 	}

@@ -44,8 +44,9 @@ type progress struct {
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
-	// starved has the rounds for which this node has waited for the CPU, as paths.sent has.
-	starved uint64
+	// starved has the rounds for which this node has waited for the CPU, as paths.sent has. delayed also has short waits, which
+	// show an overload only together with loss on all paths.
+	starved, delayed uint64
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -185,10 +186,14 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	if p.roundAt, p.starved = now, p.starved<<1; lateness > queueing {
 		p.starved |= 1
 	}
+	if p.delayed <<= 1; lateness > queueing/5 {
+		p.delayed |= 1
+	}
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.excuse(&d.cfg, candidates)
-	p.paths.abstain(d.cfg.patience(), p.starved != 0, p.culprits)
+	overloaded := p.starved != 0 || p.paths.background > 0 && p.delayed != 0
+	p.paths.abstain(d.cfg.patience(), overloaded, p.culprits)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
