@@ -153,6 +153,9 @@ func TestFailuresOfAnotherRing(t *testing.T) {
 			if rings == 0 {
 				t.Error("node 1 has not told anything: this test shows nothing")
 			}
+			if rings > 1 {
+				t.Errorf("node 1 has interrupted the ring %d times", rings)
+			}
 			c.net.Cut(1, 3, false)
 			c.net.Cut(3, 1, false)
 			if !c.runUntil(p.Bound(), c.formed) {

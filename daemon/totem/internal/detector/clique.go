@@ -1,6 +1,7 @@
 package detector
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,12 +24,18 @@ func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring R
 	return wire.AppendHearings(dst, frame+maxReport, d.reports)
 }
 
-// Update recomputes the clique. Because the reports of one fault arrive one by one, an exclusion takes effect only after
-// it has been unchanged for a merge interval. A working majority gives up no member, and a broken ring only after the timeouts.
-// The end of an exclusion takes effect at once.
+// cliqueDelay is how long an exclusion must be unchanged. The reports of one fault arrive one by one, and heavy loss silences
+// random paths for a moment. A path that has broken the ring is still confirmed within the consensus timeout.
+func (d *Detector) cliqueDelay() time.Duration {
+	return max(d.cfg.Merge, (min(cmp.Or(d.Terms().Applied, d.cfg.Consensus), d.cfg.Consensus)-d.matrix.Window)/2)
+}
+
+// Update recomputes the clique. An exclusion takes effect after cliqueDelay, and ends at once. A working majority gives up no
+// member, and a broken ring only after the timeouts.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
-	if d.lossyEverywhere() || needless(&a, ring.Failed) || slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
+	if needless(&a, ring.Failed) || d.harmsMajority(&a, ring) ||
+		slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
 		a = earshot.Apart{}
 	}
 	if !slices.Equal(a.Shut, d.proposed) {
@@ -37,7 +44,7 @@ func (d *Detector) Update(now clock.Instant, ring Ring) {
 	protected := func(id totem.NodeID) bool {
 		return ring.has(id) && !d.inMinority() || ring.protects(id)
 	}
-	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cfg.Merge && !slices.ContainsFunc(a.Shut, protected) {
+	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cliqueDelay() && !slices.ContainsFunc(a.Shut, protected) {
 		d.verdict = a
 	}
 }
@@ -47,6 +54,19 @@ func needless(a *earshot.Apart, failed []totem.NodeID) bool {
 	candidate := func(id totem.NodeID) bool { return !slices.Contains(failed, id) }
 	return slices.ContainsFunc(a.Shut, candidate) &&
 		!slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return candidate(p[0]) && candidate(p[1]) })
+}
+
+// harmsMajority reports whether a clique would split a majority that has lost its ring, either for the sake of an outsider, or
+// although a failure has left neither side a quorum.
+func (d *Detector) harmsMajority(a *earshot.Apart, ring Ring) bool {
+	member := func(id totem.NodeID) bool {
+		return (id == d.cfg.Self || d.terms.of(id) != nil) && !slices.Contains(ring.Failed, id)
+	}
+	if ring.Members != nil || !slices.ContainsFunc(a.Shut, member) || d.inMinority() {
+		return false
+	}
+	return len(ring.Failed) > 0 && !d.cfg.Quorate(a.With) && !d.cfg.Quorate(a.Shut) ||
+		!slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return member(p[0]) && member(p[1]) })
 }
 
 // excludesHealthier reports whether a clique would cost a healthy node its membership because of a culprit. The links of a

@@ -378,13 +378,6 @@ func (d *Detector) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
 // Culprit reports whether a quorum finds that a node responds poorly.
 func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.progress.culprits, id) }
 
-// lossyEverywhere reports whether even the best quorum misses a quarter of the probes, and not in one outage.
-func (d *Detector) lossyEverywhere() bool {
-	t := &d.progress.paths
-	return t.baseline >= window/4 && t.baseline < window &&
-		!slices.ContainsFunc(t.all, func(p *path) bool { return bits.OnesCount64(p.missed&^(p.missed>>1)) < suspectMargin })
-}
-
 // Responds reports whether a node has replied to a recent probe.
 func (d *Detector) Responds(id totem.NodeID) bool {
 	p := d.progress.paths.find(id)

@@ -1,0 +1,61 @@
+//go:build system
+
+package sim
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/clients"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// Loss on all paths silences some of them for a moment. Single runs differ by chance, so the totals count.
+func TestHeavyLossIsNoPartialPartition(t *testing.T) {
+	t.Parallel()
+	var ours, upstream int
+	for n := range 24 {
+		s := fiveMinutes(uint64(n), 4+n%4, 200, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: float64(72 + n/2)})
+		s.Duration = 40 * time.Second
+		_, a := runScenario(s, Options{LogLevel: -1})
+		s.CNodes = a.run.All().IDs()
+		_, c := runScenario(s, Options{LogLevel: -1})
+		ours, upstream = ours+a.score.Resets.Hosts().Len(), upstream+c.score.Resets.Hosts().Len()
+	}
+	t.Logf("%d hosts are reset, and %d with upstream's rules", ours, upstream)
+	if ours > upstream {
+		t.Fail()
+	}
+}
+
+// One of three hosts is dead, so excluding the lossy one would leave nobody with quorum.
+func TestCliqueNeedsQuorum(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(100) {
+		s := fiveMinutes(n, 3, 200, fault.Fault{Kind: fault.Loss, Node: 1, Percent: 70})
+		s.Token, s.Duration, s.Faults = time.Second, 25*time.Second, append(s.Faults, fault.Fault{Kind: fault.Pause, Node: 3})
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.lostQuorum {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}
+
+// Node 1 is evicted for its broken path to the C daemon on node 2, and tries to return. Node 3 reaches both.
+func TestCliqueKeepsAMemberThatSendsNoReports(t *testing.T) {
+	t.Parallel()
+	s := faults.DrawAny(1408)
+	if !slices.Equal(s.CNodes, []int{2}) || s.Faults[0].Peer != 2 {
+		t.Fatalf("the seed draws another scenario: %v", s)
+	}
+	if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(1) {
+		t.Error(a.score)
+	}
+}
+
+// The clone forms rings with a lossy member, and must not make the others evict the original before that has lost quorum.
+func TestCloneBesideALossyMember(t *testing.T) {
+	t.Parallel()
+	available(t, faults.DrawAny(10825))
+}
