@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -34,7 +35,7 @@ func publish(list []finding, db *icmap.Map) {
 // examine looks at the configuration. root is the root directory.
 func examine(cfg *config.Config, db *icmap.Map, root string) []finding {
 	s := readStack(root, cib{})
-	return s.withPrecautions(append(examineWatchdog(&cfg.Totem.Params, deviceWait(cfg, db), &s), examineCluster(cfg, db, &s)...))
+	return s.withPrecautions(slices.Concat(examineWatchdog(&cfg.Totem.Params, deviceWait(cfg, db), &s), examineQuorumPolicy(&s), examineCluster(cfg, db, &s)))
 }
 
 func examineCluster(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {

@@ -29,7 +29,7 @@ func Warn(log logsys.Logger, cfg *config.Config, db *icmap.Map, logging logsys.S
 		cfg = withSilence(cfg, 0)
 	}
 	for _, f := range examine(cfg, db, "/") {
-		if f.id == "watchdog-short" || f.id == "unsafe-quorum" {
+		if f.id == "watchdog-short" || f.id == "unsafe-quorum" || f.id == "quorum-policy" {
 			log.Warningf("%s", f)
 		}
 	}

@@ -75,7 +75,7 @@ func (m *Monitor) publish() {
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)
 	if s := m.stack; s != nil {
 		timeouts := &withSilence(cfg, detection.Silence).Totem.Params
-		list = s.withPrecautions(slices.Concat(list, examineWatchdog(timeouts, deviceWait(cfg, m.DB), s), examineCluster(cfg, m.DB, s)))
+		list = s.withPrecautions(slices.Concat(list, examineWatchdog(timeouts, deviceWait(cfg, m.DB), s), examineQuorumPolicy(s), examineCluster(cfg, m.DB, s)))
 	}
 	var cleared []string
 	for key := range m.DB.All(keyFindings) {

@@ -77,6 +77,8 @@ type cib struct {
 	device, sbdDevice bool
 	// takeover is stonith-watchdog-timeout. A negative one stands for twice the timeout of sbd.
 	takeover time.Duration
+	// selfFences says that no-quorum-policy resets a node as soon as it loses quorum.
+	selfFences bool
 	// agent is set within a resource that can stop a live node, unless that resource is disabled.
 	agent string
 }
@@ -126,6 +128,8 @@ func (c *cib) add(element xml.StartElement) {
 		}
 	case "stonith-watchdog-timeout", "fencing-watchdog-timeout":
 		c.takeover = pacemakerDuration(attr["value"])
+	case "no-quorum-policy":
+		c.selfFences = attr["value"] == "suicide" || attr["value"] == "fence"
 	case "stonith-enabled", "fencing-enabled":
 		c.disabled = c.disabled || slices.Contains([]string{"false", "no", "n", "off", "0"}, attr["value"])
 	}

@@ -120,6 +120,32 @@ func TestPacemakerWaitsForTheReset(t *testing.T) {
 	}
 }
 
+func TestWatchdogFencingNeedsQuorumPolicy(t *testing.T) {
+	const watchdogFencing = `<nvpair name="stonith-watchdog-timeout" value="30"/>`
+	policy := func(value string) string {
+		return watchdogFencing + `<nvpair name="no-quorum-policy" value="` + value + `"/>`
+	}
+	for _, x := range []struct {
+		sbd, cib string
+		reported bool
+	}{
+		{"", watchdogFencing, true},
+		{"", policy("stop"), true},
+		{"", policy("ignore"), true},
+		{"", policy("suicide"), false},
+		{"", policy("Fence"), false},
+		{"", "", false},
+		{"", watchdogFencing + `<nvpair name="stonith-enabled" value="false"/>`, false},
+		{"SBD_DEVICE=/dev/sdb", watchdogFencing, false},
+	} {
+		root := hostWith(t, map[string]string{"run/sbd.pid": "", "etc/default/sbd": x.sbd, "var/lib/pacemaker/cib/cib.xml": x.cib})
+		got := examine(&config.Config{Nodes: make([]config.Node, 3)}, icmap.New(), root)
+		if slices.ContainsFunc(got, func(f finding) bool { return f.id == "quorum-policy" }) != x.reported {
+			t.Errorf("%+v: %v", x, got)
+		}
+	}
+}
+
 func TestTieBreakerCountsOnlyAfterTheRestart(t *testing.T) {
 	cfg := &config.Config{Nodes: slices.Repeat([]config.Node{{Votes: 1}}, 2), Quorum: config.Quorum{Provider: config.Votequorum}}
 	db := icmap.New()

@@ -74,6 +74,17 @@ func examineTakeover(p *config.Params, s *stack) []finding {
 		fmt.Sprintf("Raise Pacemaker's stonith-watchdog-timeout to at least %.0f.", max(2*s.sbdTimeout, reset+p.Token()+time.Second).Seconds()) + quorumPolicy}}
 }
 
+// examineQuorumPolicy reports watchdog-only fencing that relies on sbd to see a loss of quorum in the CIB.
+func examineQuorumPolicy(s *stack) []finding {
+	if c := s.pacemaker; s.sbdTimeout == 0 || c.takeover == 0 || c.disabled || c.selfFences {
+		return nil
+	}
+	return []finding{{"quorum-policy", "Pacemaker uses watchdog-only fencing, but its no-quorum-policy does not reset a node",
+		"sbd can miss the eviction of a node that keeps pausing or merging, and its resources then run twice.",
+		"While all nodes have quorum, set no-quorum-policy=suicide, which Pacemaker 3.0 calls fence. Any loss of quorum then resets a node at once. " +
+			"To keep another policy, fence with an sbd disk instead."}}
+}
+
 // stopsDaemon matches the remedies that take a node out of the cluster.
 var stopsDaemon = regexp.MustCompile(`Stop all nodes|restart( corosync| each node|\.)`)
 

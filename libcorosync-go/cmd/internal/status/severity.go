@@ -28,7 +28,7 @@ var severities = map[string]string{
 	"relayed": severityWarning, "link-down": severityWarning, "link-lossy": severityWarning, "mtu-differs": severityWarning, "settings-differ": severityWarning,
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
-	"unsafe-quorum": severityWarning, "repeated-stalls": severityWarning,
+	"unsafe-quorum": severityWarning, "quorum-policy": severityWarning, "repeated-stalls": severityWarning,
 
 	"one-link": severityInfo, "node-silent": severityInfo, "silence-inactive": severityInfo,
 }
