@@ -174,3 +174,17 @@ func TestOutdatedAccusationCostsNoQuorum(t *testing.T) {
 		}
 	}
 }
+
+// A C node keeps quorum while its membership changes fail, and has delivered its own messages even if no other node has them.
+func TestFaultyCNodeIsNotEvictedEarly(t *testing.T) {
+	t.Parallel()
+	for _, n := range []uint64{189, 1003, 1067, 1207, 8133} {
+		s := faults.DrawAny(n)
+		if !slices.Contains(s.CNodes, s.Faults[0].Node) {
+			t.Fatalf("seed %d draws another scenario: %v", n, s)
+		}
+		if _, a := available(t, s); a.score.Lost > 0 || a.score.Owners != 0 || a.score.Resets.Hosts().Len() > 1 {
+			t.Errorf("seed %d: %v", n, a.score)
+		}
+	}
+}

@@ -98,6 +98,20 @@ func (c *Cluster) replacesMember(end func(*host)) bool {
 	return slices.Equal(h.proc.spy.nodes, []totem.NodeID{1, 3}) && losses(h, from) == 0
 }
 
+// The JOINs of a broken ring also start the consensus timeout of a quarantined C node, which then expires just as it is recalled.
+func TestRecallAtAnyMoment(t *testing.T) {
+	t.Parallel()
+	for i := range 60 {
+		scenario(t, onKnet(3, [][]int{nil, {2}, {3}}[i%3]...), func(c *Cluster) {
+			c.flap()
+			c.run(time.Duration(i) * 70 * time.Millisecond)
+			if !c.replacesMember(func(h *host) { h.proc.kill("power cut") }) {
+				t.Errorf("case %d: %s", i, c.states())
+			}
+		})
+	}
+}
+
 func TestNoQuarantineOfANeededNode(t *testing.T) {
 	for _, twoNode := range []bool{false, true} {
 		p := onKnet(2)

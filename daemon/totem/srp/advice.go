@@ -3,6 +3,7 @@ package srp
 import (
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -37,12 +38,16 @@ func (s *membership) withdraw(self totem.NodeID) bool {
 	return true
 }
 
-// recall proposes nodes from quarantine, and reports whether any is new.
-func (s *membership) recall(ids []totem.NodeID) bool {
+// recall proposes nodes from quarantine, and reports whether any is new. For them GATHER starts now, because they may
+// just have declared this node failed for ignoring them.
+func (s *membership) recall(now clock.Instant, ids []totem.NodeID) bool {
 	before := len(s.proc)
 	for _, id := range ids {
 		if !s.proc.has(id) {
 			s.proc.add(id)
+			s.gatherSince = now
+		}
+		if !s.memb.has(id) {
 			s.recalled.add(id)
 		}
 	}

@@ -27,7 +27,7 @@ type membership struct {
 	leavers      nodeSet `handover:"leavers"` // announced a LEAVE; for the log only
 	recalled     nodeSet `handover:"-"`       // from quarantine, for their votes
 
-	gatherSince clock.Instant `handover:"gatherSince"` // when GATHER was entered from another state
+	gatherSince clock.Instant `handover:"gatherSince"` // when GATHER was entered from another state; see also recall
 	ringSince   clock.Instant `handover:"ringSince"`   // when the last ring was installed
 	shortLived  bool          `handover:"restless"`    // it lasted for less than the consensus timeout
 

@@ -110,7 +110,7 @@ func TestMembershipPrefersHealthyNodes(t *testing.T) {
 
 func TestMembershipRecallsAndWithdrawsOnce(t *testing.T) {
 	s := gatheringOf(1, 2)
-	expectList(t, "recall", []bool{s.recall(nodeSet{2, 3}), s.recall(nodeSet{3})}, true, false)
+	expectList(t, "recall", []bool{s.recall(0, nodeSet{2, 3}), s.recall(0, nodeSet{3})}, true, false)
 	expectList(t, "recalled", s.recalled, 3)
 	expectList(t, "withdraw", []bool{s.withdraw(1), s.withdraw(1)}, true, false)
 	expectList(t, "candidates", s.candidates(), 1)

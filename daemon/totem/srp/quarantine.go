@@ -43,7 +43,8 @@ func (m *Machine) probeRound() {
 		}
 		m.emit(Output{Kind: Echo, To: id, N: int(round), On: advice.Large})
 		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
-		if m.evicting(id) && !m.recovering() && !m.order.aru.LT(m.order.lastSeq) {
+		// Only the token of an installed ring shows that.
+		if m.evicting(id) && m.members.state == Operational && !m.order.aru.LT(m.order.lastSeq) {
 			m.dismiss(id)
 		}
 	}
@@ -137,7 +138,7 @@ func (m *Machine) withdrawn(id totem.NodeID) {
 func (m *Machine) keepQuorum() bool {
 	var remaining nodeSet
 	remaining.setMinus(m.members.candidates(), m.detector.Suspicion.Lost())
-	return m.members.recall(m.detector.Needed(remaining))
+	return m.members.recall(m.now, m.detector.Needed(remaining))
 }
 
 // briefRecalled sends the nodes whose votes are needed a LEAVE for each failed node. They adopt no failures from outside

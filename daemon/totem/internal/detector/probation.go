@@ -207,8 +207,14 @@ func (d *Detector) Readmit(id totem.NodeID, why string) {
 }
 
 // Needed ends all probations if the candidates lack quorum without them, and returns those of the nodes that respond.
+// That includes candidates that are just returning from one.
 func (d *Detector) Needed(candidates []totem.NodeID) (nodes []totem.NodeID) {
-	excluded := d.quarantine.onProbation()
+	var excluded []totem.NodeID
+	for _, r := range d.quarantine.records {
+		if r.until != 0 || r.served > 0 && slices.Contains(candidates, r.id) {
+			excluded = append(excluded, r.id)
+		}
+	}
 	if len(excluded) == 0 || d.dispensable(candidates, excluded) {
 		return nil
 	}

@@ -322,12 +322,10 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 }
 
 // hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
-// the rule of abandoned. A node without the extensions needs upstream's timeouts from its last token.
+// the rule of abandoned. A node without the extensions keeps quorum for as long as its membership changes fail, so no time proves it.
 func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool {
-	if d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() {
-		return true
-	}
-	return d.Replies(id) && d.progress.paths.find(id).answered&latest(d.cfg.patience()+2) == 0
+	silent := d.progress.paths.find(id).answered&latest(d.cfg.patience()+2) == 0
+	return d.Replies(id) && (d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() || silent)
 }
 
 // Stall returns how long delivery has been stalled, or 0.
