@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -105,6 +106,9 @@ func (c *Cluster) checkContract(s faults.Scenario, run clients.Run) clients.Scor
 	c.faults["score: commits lost"] += score.Lost
 	c.faults["score: lost in the last pass"] += score.LastPass
 	c.faults["score: two owners"] += score.Owners.Len()
+	if score.Lost > 0 || score.Owners != 0 { // the contract permits some, as upstream's rules do
+		c.faults[fmt.Sprintf("score: loss or two owners, seed %d", s.Seed)]++
+	}
 	c.faults["score: hosts reset"] += score.Resets.Hosts().Len()
 	return score
 }
