@@ -188,3 +188,19 @@ func TestFaultyCNodeIsNotEvictedEarly(t *testing.T) {
 		}
 	}
 }
+
+// An evicted node resumes, and finds the token of its old ring in its socket.
+func TestResumedNodeCommitsNothingAlone(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(24) {
+		s := faults.DrawAny(5348)
+		s.Seed, s.Transport = n, []string{"udp", "knet"}[n%2]
+		if n%3 > 0 {
+			s.Nodes, s.Votes, s.Length, s.Repeats = 3, nil, 5*time.Second, 0
+		}
+		_, a := available(t, s)
+		for _, c := range a.run.LostCommits() {
+			t.Errorf("seed %d: a commit at %v is lost", n, c.At-a.run.From)
+		}
+	}
+}

@@ -178,7 +178,9 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32
 	}
 	sent, last := uint32(0), m.order.safe.all
 	// What this node delivers alone is lost if it is evicted, which a stall or its own lost messages may lead to.
-	atRisk := m.short != nil && !m.waitingTransAck && (m.short.outstanding.Overdue(t.ARU) || m.detector.Probing())
+	// After a pause, a token may be waiting before the probes start.
+	stalled := m.detector.Probing() || m.detector.Stall(m.now) > 0
+	atRisk := m.short != nil && !m.waitingTransAck && (stalled || m.short.outstanding.Overdue(t.ARU))
 	for sent < allowed && m.order.inRange(state, t.Seq.Next()) && !m.cfg.congestion().Full() {
 		var frame []byte
 		var guarantee totem.Guarantee
