@@ -230,3 +230,19 @@ func TestRoundTripRises(t *testing.T) {
 
 // The node restarts during a stall, before anything is charged to it.
 func TestRestartedNodeOwesNoProbes(t *testing.T) { runSeeds(t, 653, 1, administeredMode) }
+
+// The messages of a faulty node do not reach the others. Upstream keeps it as a member, and loses none.
+func TestQuarantineLosesNoCommit(t *testing.T) {
+	t.Parallel()
+	list := []faults.Scenario{faults.DrawAny(77), faults.DrawAny(7570), faults.DrawAny(8943)}
+	for n := range uint64(24) {
+		s := fiveMinutes(n, 3, 200, fault.Fault{Kind: fault.Flap, Node: 1 + int(n%3), Down: 5 * time.Second, Period: 7 * time.Second})
+		s.Duration = 25 * time.Second
+		list = append(list, s)
+	}
+	for _, s := range list {
+		if _, a := available(t, s); a.score.Lost+a.score.LastPass > 0 {
+			t.Errorf("seed %d: %v: %v", s.Seed, s, a.score)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package srp
 
 import (
 	"cmp"
+	"math"
 
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
@@ -19,6 +20,21 @@ func (m *Machine) majority(nodes []totem.NodeID) bool {
 		return 2*len(nodes) > len(m.members.memb)
 	}
 	return m.cfg.Quorum.Majority(nodes)
+}
+
+// unconfirmedLimit returns the size of the largest frame that this node may send with a token and deliver without receipts.
+// What it delivers alone is lost if it is evicted, which a stall or its own lost messages may lead to. A frame of several
+// datagrams may never cross a lossy or narrow link, and then causes a quarantine.
+func (m *Machine) unconfirmedLimit(t *wire.Token) int {
+	const datagram = 1500
+	switch {
+	case m.short == nil || m.waitingTransAck:
+	case m.detector.Probing() || m.detector.Stall(m.now) > 0 || m.short.outstanding.Overdue(t.ARU):
+		return 0
+	case len(m.members.memb) > 2 && !m.cfg.NoQuarantine:
+		return datagram
+	}
+	return math.MaxInt
 }
 
 // confirmedOnArrival reports whether this node and the sender of a message are a majority.

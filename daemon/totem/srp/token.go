@@ -177,10 +177,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32
 		m.startRetransmit()
 	}
 	sent, last := uint32(0), m.order.safe.all
-	// What this node delivers alone is lost if it is evicted, which a stall or its own lost messages may lead to.
-	// After a pause, a token may be waiting before the probes start.
-	stalled := m.detector.Probing() || m.detector.Stall(m.now) > 0
-	atRisk := m.short != nil && !m.waitingTransAck && (stalled || m.short.outstanding.Overdue(t.ARU))
+	limit := m.unconfirmedLimit(t)
 	for sent < allowed && m.order.inRange(state, t.Seq.Next()) && !m.cfg.congestion().Full() {
 		var frame []byte
 		var guarantee totem.Guarantee
@@ -192,7 +189,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32
 		if frame == nil {
 			break
 		}
-		if atRisk && guarantee != totem.Safe {
+		if len(frame) > limit && guarantee != totem.Safe {
 			guarantee = wire.Sequenced
 		}
 		m.order.originate(state, t, m.id, frame, guarantee)
