@@ -293,11 +293,11 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	for _, id := range candidates {
 		most = max(most, misses(id))
 	}
-	// A verdict that rests on reports holds until the next progress, because pacing can hide a narrow link from the probes.
+	// A verdict that rests on reports holds until the stall ends, because pacing can hide a narrow link from the probes.
 	reported := !slices.ContainsFunc(candidates, func(id totem.NodeID) bool { return id != d.cfg.Self && !d.Replies(id) })
 	for _, id := range candidates {
 		earlier := d.quarantine.find(id)
-		if blamed := reported && earlier != nil && earlier.chargedAt > max(p.at, p.since); !blamed && !d.Culprit(id) || 2*misses(id) <= most {
+		if blamed := reported && earlier != nil && earlier.chargedAt > p.since; !blamed && !d.Culprit(id) || 2*misses(id) <= most {
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
