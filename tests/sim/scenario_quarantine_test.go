@@ -246,3 +246,9 @@ func TestQuarantineLosesNoCommit(t *testing.T) {
 		}
 	}
 }
+
+// A node on a narrow link loses a probe to another, whose short outage has just ended.
+func TestSickNodeQuarantinesNobody(t *testing.T) {
+	t.Parallel()
+	available(t, faults.DrawAny(14365))
+}

@@ -44,6 +44,8 @@ type progress struct {
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
+	// accusedAt is when a healthy member last found this node poor. Its missed probes then prove nothing about other nodes.
+	accusedAt clock.Instant
 	// starved has the rounds for which this node has waited for the CPU, as paths.sent has. delayed also has short waits, which
 	// show an overload only together with loss on all paths.
 	starved, delayed uint64
@@ -301,7 +303,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		since := max(p.since, path.excusedAt, path.inconclusiveAt)
+		since := max(p.since, p.accusedAt, path.excusedAt, path.inconclusiveAt)
 		r.blame(now, since)
 		overdue := p.paths.failsAfter(now, path, since.Add(d.cfg.detection()))
 		if !overdue && !p.paths.failsAfter(now, path, max(p.at, since).Add(d.cfg.Token)) {
@@ -364,6 +366,8 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 		path.sent, path.missed = path.sent&running, path.missed&running
 		if !member {
 			path.report.Quarantined = nil
+		} else if slices.Contains(h.Poor, d.cfg.Self) && !slices.Contains(p.paths.poor, from) {
+			p.accusedAt = now
 		}
 	}
 }
