@@ -77,10 +77,15 @@ type cib struct {
 	device, sbdDevice bool
 	// takeover is stonith-watchdog-timeout. A negative one stands for twice the timeout of sbd.
 	takeover time.Duration
-	// selfFences says that no-quorum-policy resets a node as soon as it loses quorum.
-	selfFences bool
+	// policy is no-quorum-policy, and version is that of the Pacemaker that applies it.
+	policy, version string
 	// agent is set within a resource that can stop a live node, unless that resource is disabled.
 	agent string
+}
+
+// selfFences reports whether a node resets itself as soon as it loses quorum. Before 3.0, Pacemaker may ignore the value "fence".
+func (c *cib) selfFences() bool {
+	return c.policy == "suicide" || c.policy == "fence" && !strings.HasPrefix(c.version, "1.") && !strings.HasPrefix(c.version, "2.")
 }
 
 func readCIB(path string, previous cib) (c cib) {
@@ -129,7 +134,9 @@ func (c *cib) add(element xml.StartElement) {
 	case "stonith-watchdog-timeout", "fencing-watchdog-timeout":
 		c.takeover = pacemakerDuration(attr["value"])
 	case "no-quorum-policy":
-		c.selfFences = attr["value"] == "suicide" || attr["value"] == "fence"
+		c.policy = attr["value"]
+	case "dc-version":
+		c.version = attr["value"]
 	case "stonith-enabled", "fencing-enabled":
 		c.disabled = c.disabled || slices.Contains([]string{"false", "no", "n", "off", "0"}, attr["value"])
 	}

@@ -134,6 +134,7 @@ func TestWatchdogFencingNeedsQuorumPolicy(t *testing.T) {
 		{"", policy("ignore"), true},
 		{"", policy("suicide"), false},
 		{"", policy("Fence"), false},
+		{"", policy("fence") + `<nvpair name="dc-version" value="2.1.5-a3f44794f94"/>`, true},
 		{"", "", false},
 		{"", watchdogFencing + `<nvpair name="stonith-enabled" value="false"/>`, false},
 		{"SBD_DEVICE=/dev/sdb", watchdogFencing, false},

@@ -76,7 +76,7 @@ func examineTakeover(p *config.Params, s *stack) []finding {
 
 // examineQuorumPolicy reports watchdog-only fencing that relies on sbd to see a loss of quorum in the CIB.
 func examineQuorumPolicy(s *stack) []finding {
-	if c := s.pacemaker; s.sbdTimeout == 0 || c.takeover == 0 || c.disabled || c.selfFences {
+	if c := s.pacemaker; s.sbdTimeout == 0 || c.takeover == 0 || c.disabled || c.selfFences() {
 		return nil
 	}
 	return []finding{{"quorum-policy", "Pacemaker uses watchdog-only fencing, but its no-quorum-policy does not reset a node",
