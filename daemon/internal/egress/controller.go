@@ -35,6 +35,7 @@ type Controller struct {
 	offload offload
 	rate    rateControl
 	pacer   *pacer
+	bypass  bool
 
 	pacingLogged bool // the log says that this node paces
 	quietUntil   clock.Instant
@@ -100,6 +101,9 @@ func (c *Controller) EndBurst() (hurry bool) {
 	}
 	return b.retransmits && b.bytes >= minBurst && c.rate.searching()
 }
+
+// Bypass makes datagrams leave at once, ahead of those that pacing holds back, until it is turned off.
+func (c *Controller) Bypass(on bool) { c.bypass = on }
 
 // Flush sends the datagrams that pacing holds back.
 func (c *Controller) Flush() { c.pacer.flush() }

@@ -15,6 +15,7 @@
 //   - Only bursts of new messages are segmented. Retransmissions and membership traffic never are, so delivery does
 //     not depend on the detection of a faulty driver.
 //   - Datagrams leave in the order in which they were sent, and none waits longer than its share of the token timeout.
+//     Only the probes of the failure detector bypass the queue.
 //   - Without loss nothing is delayed, copied or allocated.
 //
 // The state covers all links and peers together. It is not transferred in a live upgrade; the new daemon learns it again.

@@ -33,6 +33,10 @@ func (s *socket) Send(b *net.Batch) {
 		c.burst.measure(b)
 	}
 	b.Unsegmented = !c.maySegment()
+	if c.bypass {
+		s.Socket.Send(b)
+		return
+	}
 	c.pacer.send(s.Socket, b)
 }
 

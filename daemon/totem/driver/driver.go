@@ -266,7 +266,11 @@ func (d *Driver) execute() {
 		d.executing = true
 		outputs := d.machine.Outputs()
 		for i := range outputs {
-			d.output(&outputs[i])
+			if o := &outputs[i]; o.Probe {
+				d.outputProbe(o)
+			} else {
+				d.output(o)
+			}
 			if d.stopped {
 				break
 			}

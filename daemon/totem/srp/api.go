@@ -165,10 +165,12 @@ type Output struct {
 	Again   bool
 	On      bool
 	Foreign bool
-	To      totem.NodeID
-	From    totem.NodeID
-	N       int
-	Seq     uint64
+	// Probe marks a Unicast or Echo that measures the network, and so must not wait behind paced messages.
+	Probe bool
+	To    totem.NodeID
+	From  totem.NodeID
+	N     int
+	Seq   uint64
 	// Frame is valid until the next input; so a frame with Loop must be copied.
 	Frame []byte
 	// Configuration and its lists are valid until the next input.
