@@ -22,12 +22,15 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		}
 	}
 	nodes := make([]totem.NodeID, len(c.Nodes))
+	votes := make(map[totem.NodeID]uint32, len(c.Nodes))
 	for i := range c.Nodes {
 		nodes[i] = totem.NodeID(c.Nodes[i].NodeID)
+		votes[nodes[i]] = c.Nodes[i].Votes
 	}
 	return srp.Config{
 		NodeID:                      totem.NodeID(c.NodeID),
 		Nodes:                       nodes,
+		Votes:                       votes,
 		NetMTU:                      frameMTU(c),
 		Token:                       t.Token(),
 		TokenWarning:                int(t.TokenWarningPct),

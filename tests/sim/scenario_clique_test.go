@@ -59,3 +59,18 @@ func TestCloneBesideALossyMember(t *testing.T) {
 	t.Parallel()
 	available(t, faults.DrawAny(10825))
 }
+
+// One end of the broken path has most of the votes. Without it, all other nodes would be fenced.
+func TestCliqueKeepsTheVotes(t *testing.T) {
+	t.Parallel()
+	for nodes := 3; nodes <= 7; nodes++ {
+		for heavy := 2; heavy <= 3; heavy++ {
+			s := fiveMinutes(1, nodes, 200, fault.Fault{Kind: fault.Cut, Node: 2, Peer: 3})
+			s.Transport, s.Duration, s.Votes = "udpu", 30*time.Second, slices.Repeat([]int{1}, nodes)
+			s.Votes[heavy-1] = nodes
+			if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(5-heavy) {
+				t.Errorf("%v: %v", s, a.score)
+			}
+		}
+	}
+}

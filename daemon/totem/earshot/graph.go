@@ -12,6 +12,7 @@ type graph struct {
 	nodes []totem.NodeID
 	reps  []totem.NodeID // representatives of the last rings; zero where that is not known
 	apart [][]bool
+	votes map[totem.NodeID]uint32
 }
 
 func newGraph(nodes, reps []totem.NodeID) *graph {
@@ -31,7 +32,7 @@ func (g *graph) part(id totem.NodeID) []totem.NodeID {
 		left[i] = i
 	}
 	for {
-		best := g.preferred(left)
+		best := g.keepMajority(g.preferred(left), left)
 		set := make([]totem.NodeID, 0, len(best))
 		for _, i := range best {
 			set = append(set, g.nodes[i])

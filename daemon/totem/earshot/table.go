@@ -19,6 +19,8 @@ type Table struct {
 	Life time.Duration `handover:"Life"`
 	// Consensus is how long a node that hears nobody counts on its last ring. The others do not go on without it before.
 	Consensus time.Duration `handover:"Consensus"`
+	// Votes, optional, are those of all configured nodes.
+	Votes map[totem.NodeID]uint32 `handover:"-"`
 
 	calling clock.Instant `handover:"calling"` // since when this node sends what all can hear; 0 if it does not
 	nodes   []node        `handover:"nodes"`   // in ascending order, without this one
@@ -299,7 +301,7 @@ func (t *Table) Apart(now clock.Instant, id totem.RingID, ring []totem.NodeID) (
 	if len(pairs) == 0 {
 		return Apart{}
 	}
-	a = t.last.answer(t.Self)
+	a = t.last.answer(t.Self, t.Votes)
 	for _, id := range nodes {
 		if slices.Contains(a.With, id) {
 			continue
@@ -348,11 +350,12 @@ type question struct {
 }
 
 // answer returns the set of a node, and the pairs.
-func (q *question) answer(self totem.NodeID) Apart {
+func (q *question) answer(self totem.NodeID, votes map[totem.NodeID]uint32) Apart {
 	if slices.Equal(q.nodes[0], q.nodes[1]) && slices.Equal(q.reps[0], q.reps[1]) && slices.Equal(q.pairs[0], q.pairs[1]) {
 		return q.given
 	}
 	g := newGraph(q.nodes[1], q.reps[1])
+	g.votes = votes
 	for _, p := range q.pairs[1] {
 		g.cut(slices.Index(g.nodes, p[0]), slices.Index(g.nodes, p[1]))
 	}

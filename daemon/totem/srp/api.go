@@ -66,6 +66,8 @@ type Config struct {
 	// [quarantine].
 	Quorum       Quorum
 	NoQuarantine bool
+	// Votes, optional, choose among the cliques of a partial partition [nodelist.node.N.quorum_votes].
+	Votes map[totem.NodeID]uint32
 	// QuorumDevice is set if a quorum device identifies the partitions by their ring IDs [quorum.device.model].
 	QuorumDevice bool
 	// Echo is set if the caller executes [Echo]. Start.

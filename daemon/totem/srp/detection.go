@@ -21,7 +21,7 @@ func (m *Machine) configureDetector() {
 		quorate = c.Quorum.Majority
 	}
 	m.detector.Configure(detector.Config{
-		Self: c.NodeID, Nodes: c.Nodes, Off: !c.uses(ruleDetector),
+		Self: c.NodeID, Nodes: c.Nodes, Votes: c.Votes, Off: !c.uses(ruleDetector),
 		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Token: c.Token, Hold: c.Hold,
 		Quorate: quorate, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
 	})

@@ -16,6 +16,7 @@ type Config struct {
 	Self totem.NodeID
 	// Nodes are those of the nodelist, in ascending order.
 	Nodes                                         []totem.NodeID
+	Votes                                         map[totem.NodeID]uint32
 	Token, Hold, Join, SendJoin, Consensus, Merge time.Duration
 	// Quorate reports whether some nodes are the only ones that can have quorum. If it is nil, no node is blamed for a stall.
 	Quorate func(nodes []totem.NodeID) bool
@@ -69,7 +70,7 @@ type Detector struct {
 
 // Configure sets the parameters, at the start and after a reload.
 func (d *Detector) Configure(cfg Config) {
-	d.matrix.Self = cfg.Self
+	d.matrix.Self, d.matrix.Votes = cfg.Self, cfg.Votes
 	d.matrix.Listen(max(cfg.Merge, cfg.Join+cfg.SendJoin), cfg.Consensus)
 	d.matrix.Expect(cfg.Nodes, d.cfg.Nodes)
 	for _, id := range d.cfg.Nodes {
