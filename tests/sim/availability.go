@@ -119,9 +119,14 @@ func worseThanC(s faults.Scenario, score clients.Score) bool {
 	if len(s.CNodes) == s.Nodes {
 		return false
 	}
+	return slices.ContainsFunc(score.WorseThan(upstreamScore(s)), func(c clients.Criterion) bool { return c != clients.TimeStalled })
+}
+
+// upstreamScore plays a scenario with C's rules on all nodes.
+func upstreamScore(s faults.Scenario) clients.Score {
 	s.CNodes = slices.Sorted(slices.Values(slices.Concat(s.Healthy(), s.Faulty())))
 	_, upstream := runScenario(s, Options{LogLevel: -1})
-	return slices.ContainsFunc(score.WorseThan(upstream.score), func(c clients.Criterion) bool { return c != clients.TimeStalled })
+	return upstream.score
 }
 
 // drain waits until the messages that have piled up in the send queues are delivered. At the lowest pacing rate, a

@@ -204,3 +204,14 @@ func TestResumedNodeCommitsNothingAlone(t *testing.T) {
 		}
 	}
 }
+
+// Node 3 is blamed for a stall just before node 5 fails, after which the others need its vote.
+func TestStallEvictsNoNeededNode(t *testing.T) {
+	t.Parallel()
+	s := fiveMinutes(3757, 5, 10_000, fault.Fault{Kind: fault.SlowCPU, Node: 3, Down: 1900 * time.Millisecond, Period: 2 * time.Second})
+	s.Faults = append(s.Faults, fault.Fault{Kind: fault.Flap, Node: 5, Down: 10 * time.Second, Period: 20 * time.Second})
+	s.Token, s.Duration, s.Votes = time.Second, 40*time.Second, []int{1, 1, 1, 1, 2}
+	if _, a := available(t, s); a.lostQuorum {
+		t.Error(a.score)
+	}
+}

@@ -215,6 +215,9 @@ func (m *Machine) adopt(p *proposal) bool {
 	if m.members.isEarlyRejection(&m.cfg, m.now, p) {
 		return false
 	}
+	if p.failed.has(m.id) && m.yieldsTo(p.from) {
+		return m.members.withdraw(m.id)
+	}
 	if m.members.failAccuser(p, &m.detector) {
 		return true
 	}
@@ -261,6 +264,9 @@ func (m *Machine) consensusExpired() {
 		return
 	}
 	m.members.excuseHealthy(&m.detector)
+	if slices.ContainsFunc(m.members.candidates(), func(id totem.NodeID) bool { return !m.members.consensus.has(id) && m.yieldsTo(id) }) {
+		m.members.withdraw(m.id)
+	}
 	m.members.failDissenters()
 	m.enterGather(ReasonConsensusTimeout)
 }

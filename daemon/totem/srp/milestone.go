@@ -10,17 +10,25 @@ import (
 // milestoneBytes bounds the part of the send queue that a milestone covers, so that a busy client is no stall.
 const milestoneBytes = 128 << 10
 
-// milestone defines progress: this node has delivered what was waiting at the last one, and no member is stuck. A ring on
-// which tokens and single frames still trickle through can be stalled for its clients.
+// milestone defines progress: this node has delivered what was waiting at the last one. A ring on which tokens and single
+// frames still trickle through can be stalled for its clients. A member that is stuck holds up only itself, unless a
+// service waits for all members.
 type milestone struct {
 	set bool
 	// unsent frames of this node have yet to get their numbers. last is the highest number so far.
 	unsent uint32
 	last   seq.Num
-	// aru is what all members had received. One that lags holds up nobody as long as it advances.
-	aru         seq.Num
-	afterOutage bool
+	// aru is what all members had received. While awaiting, a service needs it to reach awaited.
+	aru, awaited seq.Num
+	awaiting     bool
+	afterOutage  bool
 }
+
+// await takes the message that a service needs all members to have.
+func (s *milestone) await(n seq.Num) { s.awaiting, s.awaited = true, n }
+
+// confirm takes the last message that all members have.
+func (s *milestone) confirm(safe seq.Num) { s.awaiting = s.awaiting && safe.LT(s.awaited) }
 
 // followOutage makes the milestone wait for the first rotation after an outage, which ends at last, instead of the send queue.
 // The backlog would join short outages into one long stall.
@@ -35,10 +43,10 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 	if s.unsent > 0 {
 		s.unsent, s.last = min(s.unsent-min(s.unsent, sent), waiting), t.Seq
 	}
-	if s.set && (s.unsent > 0 || delivered.LT(s.last) || t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
+	if s.set && (s.unsent > 0 || delivered.LT(s.last) || s.awaiting && t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
 		return false
 	}
-	*s = milestone{set: true, unsent: waiting, last: t.Seq, aru: t.ARU}
+	s.set, s.unsent, s.last, s.aru, s.afterOutage = true, waiting, t.Seq, t.ARU, false
 	return true
 }
 
@@ -85,6 +93,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
 	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
+	m.flow.milestone.confirm(m.Safe())
 	var progress, recovered bool
 	if !m.waitingTransAck {
 		progress, recovered = m.flow.progressed(&m.cfg, t, m.order.delivered, sent, m.backlog())

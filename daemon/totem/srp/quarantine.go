@@ -32,6 +32,7 @@ func (m *Machine) probeRound() {
 	if m.keepQuorum() || len(advice.Failed) > 0 {
 		m.enterGather(ReasonConsensusTimeout)
 	}
+	m.followIsolation()
 	round, size := m.detector.LastRound(), 0
 	if advice.Large {
 		size = min(largeProbe, m.cfg.NetMTU)
@@ -41,7 +42,7 @@ func (m *Machine) probeRound() {
 		if m.detector.Replies(id) {
 			continue
 		}
-		m.emit(Output{Kind: Echo, To: id, N: int(round), On: advice.Large})
+		m.emit(Output{Kind: Echo, Probe: true, To: id, N: int(round), On: advice.Large})
 		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
 		// Only the token of an installed ring shows that.
 		if m.evicting(id) && m.members.state == Operational && !m.order.aru.LT(m.order.lastSeq) {
@@ -53,7 +54,7 @@ func (m *Machine) probeRound() {
 // sendProbe pads the trailer to size bytes.
 func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags, size int) {
 	h := m.detector.Report(m.now, to, round)
-	if h.Flags |= flags; m.detector.Isolated() && m.members.state == Operational {
+	if h.Flags |= flags; m.detector.Isolated() && m.members.state == Operational && len(m.members.memb) == 1 {
 		h.Flags |= wire.HealthIsolated
 	}
 	if !m.members.memb.has(to) {
@@ -62,7 +63,7 @@ func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags
 	from := m.control.beginExtension(m.id)
 	m.control = h.Append(m.control)
 	m.control = append(m.control, make([]byte, max(from+wire.HoldCancelLen+size-len(m.control), 0))...)
-	m.emit(Output{Kind: Unicast, To: to, Frame: m.control.since(from)})
+	m.emit(Output{Kind: Unicast, Probe: true, To: to, Frame: m.control.since(from)})
 }
 
 // receiveProbe reports whether a trailer is a probe or its reply.
@@ -72,9 +73,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 		return false
 	}
 	m.detector.Probed(m.now, from, m.members.memb.has(from), &h)
-	if m.detector.Isolated() {
-		m.withdraw()
-	}
+	m.followIsolation()
 	// While merges keep failing, no other frame tells an evicted node that the others have continued without it.
 	if h.Ring.Rep != 0 {
 		m.heardOn(h.Ring, from)
@@ -90,6 +89,20 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 		m.sendProbe(from, h.Round, wire.HealthReply, min(len(trailer), largeProbe))
 	}
 	return true
+}
+
+// followIsolation withdraws a quarantined node. It passes on the last token of a recovery first, or else some healthy members would
+// install the ring and others not.
+func (m *Machine) followIsolation() {
+	if m.detector.Isolated() && !m.recovering() {
+		m.withdraw()
+	}
+}
+
+// yieldsTo reports whether this node must withdraw instead of declaring a member failed. Nodes without the extensions lack
+// failAccuser, so they would give up the healthier of the two, or both.
+func (m *Machine) yieldsTo(id totem.NodeID) bool {
+	return m.members.memb.has(id) && m.detector.Outranked(m.now, id) && m.members.mixed(m.id, m.detector.Replies)
 }
 
 // withdraw gives up quorum and starts a ring alone. It returns false if no other node was a candidate.

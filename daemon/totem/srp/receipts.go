@@ -37,6 +37,15 @@ func (m *Machine) unconfirmedLimit(t *wire.Token) int {
 	return math.MaxInt
 }
 
+// waiveReceipts releases the messages of earlier rotations in a ring with C nodes, if the fault is another member's. C nodes send
+// no receipts, and the token confirms nothing while one member lags. Such a ring has no sequencer, so all these messages
+// were sent with the token, and the C nodes have delivered them.
+func (m *Machine) waiveReceipts(t *wire.Token) {
+	if m.short != nil && m.detector.WatchLaggard(m.now, t.ARUAddr) {
+		m.short.receipts.Confirm(seq.Min(m.order.safe.sent, m.order.aru))
+	}
+}
+
 // confirmedOnArrival reports whether this node and the sender of a message are a majority.
 func (m *Machine) confirmedOnArrival(it *item) bool {
 	m.short.pair = [2]totem.NodeID{m.id, it.source}

@@ -16,6 +16,11 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 			m.cfg.congestion().Missed(r.Seq)
 		}
 	}
+	// Under random loss, a whole frame can take hundreds of attempts. New messages get every other visit meanwhile.
+	if m.slices.crowdedOut && m.backlog() > 0 {
+		allowed = 0
+	}
+	m.slices.crowdedOut = false
 	served := uint32(0)
 	m.slices.filterRequests(t, func(r wire.RTR, wanted wire.SliceSet) (keep bool) {
 		if !m.order.canBeMissing(m.members.state, t, r) {
@@ -30,6 +35,7 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 		}
 		size := m.retransmit(r.Seq, it, wanted)
 		m.cfg.congestion().Sending(r.Seq, size, it.retransmitted(m.id, size))
+		m.slices.crowdedOut = wanted == wire.WholeFrame && size > usualFrame && m.cfg.congestion().Full()
 		m.stats.McastRetx++
 		m.stats.McastRx++
 		served++

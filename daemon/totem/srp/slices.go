@@ -20,6 +20,8 @@ type sliceState struct {
 	partial []partialFrame
 	// last is the frame of the latest slice since the token's visit, so that a retransmission is counted once.
 	last frameID
+	// crowdedOut is set if whole frames were retransmitted at the last visit, and pacing left no time for new messages.
+	crowdedOut bool
 }
 
 type frameID struct {

@@ -96,6 +96,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		m.recoveryVisit(t)
 	}
 	m.passToken(t, forward)
+	m.waiveReceipts(t)
 	m.order.passed(t)
 	if first {
 		m.putTokenFirst(place)

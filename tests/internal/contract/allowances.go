@@ -65,8 +65,8 @@ func keepsItsWrites(s faults.Scenario) bool {
 	})
 }
 
-// LongestStall limits one stall of a healthy majority. Faulty nodes may be found one after the other. A C node keeps
-// quorum for D after its last token, which may reach it late in a stall. A quorum device waits until the evicted
+// LongestStall limits one stall of a healthy majority. Faulty nodes may be found one after the other. A C node that does
+// not withdraw is left to the timeouts, which may start late in a stall. A quorum device waits until the evicted
 // node has a ring of its own, or for a stopped daemon.
 func LongestStall(s faults.Scenario) time.Duration {
 	limit := time.Duration(len(s.Faulty()))*(s.StallLimit()+slowChange(s)+withdrawal(s)) + time.Duration(len(s.CNodes))*s.FailureTimeout()

@@ -120,9 +120,13 @@ func (d *Detector) Probations(now clock.Instant) map[totem.NodeID]time.Duration 
 	return left
 }
 
-// dispensable reports whether the candidates have quorum without some nodes.
+// dispensable reports whether some of the candidates may be quarantined.
 func (d *Detector) dispensable(candidates, nodes []totem.NodeID) bool {
-	return !d.cfg.NoQuarantine && d.quorateWith(slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
+	return !d.cfg.NoQuarantine && d.quorateWithout(candidates, nodes)
+}
+
+func (d *Detector) quorateWithout(candidates, nodes []totem.NodeID) bool {
+	return d.quorateWith(slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
 		return id == d.cfg.Self || slices.Contains(nodes, id)
 	}))
 }

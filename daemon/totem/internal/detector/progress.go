@@ -89,7 +89,7 @@ func (c *Config) patience() int {
 	return min(max(int(min(late, c.Token/2)/c.interval()), 2), Rounds*3/4)
 }
 
-// Progress reports that all members have received further messages, or all that there are.
+// Progress reports that this node has delivered further messages, or that all members have all that there are.
 func (d *Detector) Progress(now clock.Instant, idle bool) {
 	p := &d.progress
 	if p.roundAt != 0 {
@@ -266,7 +266,7 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 			witnesses = append(witnesses, p.id)
 		}
 	}
-	// Delay alone needs witnesses, because pacing also delays the probes of healthy nodes. So does loss on all paths: it takes
+	// Delay alone needs witnesses, because bursts also delay the probes of healthy nodes. So does loss on all paths: it takes
 	// single links down, and spares the short replies of the nodes that abstain.
 	accused := t.find(id)
 	lossy := bits.OnesCount64(accused.missed&^accused.answered) >= poorMargin && t.background < suspectMargin
@@ -316,7 +316,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			d.impose(now, r, candidates)
 		}
 		failingAt := min(r.blamedAt, cmp.Or(path.reportedAt, now))
-		if overdue && now.Sub(since) >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) {
+		if overdue && now.Sub(since) >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) &&
+			d.quorateWithout(candidates, append(failed, id)) {
 			failed = append(failed, id)
 		}
 	}

@@ -96,9 +96,17 @@ func (d *Detector) Isolated() bool { return len(d.quarantine.excludedBy) > 0 }
 
 // Accused reports whether another node has recently found this one poor, which it does only if a majority responds better.
 func (d *Detector) Accused(now clock.Instant) bool {
-	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool {
-		return now.Sub(p.reportedAt) < d.cfg.Consensus && slices.Contains(p.report.Poor, d.cfg.Self)
-	})
+	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return d.accuses(now, p) })
+}
+
+// Outranked reports whether a node that accuses this one finds another node healthy.
+func (d *Detector) Outranked(now clock.Instant, by totem.NodeID) bool {
+	probed := d.cfg.Echo || d.Replies(by)
+	return probed && slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return d.accuses(now, p) && !slices.Contains(p.report.Poor, by) })
+}
+
+func (d *Detector) accuses(now clock.Instant, p *path) bool {
+	return now.Sub(p.reportedAt) < d.cfg.Consensus && slices.Contains(p.report.Poor, d.cfg.Self)
 }
 
 // ExcludedBy returns the nodes that have quarantined this one.

@@ -1,0 +1,28 @@
+package detector
+
+import (
+	"slices"
+
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/totem"
+)
+
+// WatchLaggard takes the member that has received least. It reports whether that one loses probes, while a quorum that
+// includes a node without the extensions answers all of them promptly. The probes continue for as long as that holds.
+func (d *Detector) WatchLaggard(now clock.Instant, id totem.NodeID) bool {
+	p := &d.progress
+	if laggard := p.paths.find(id); laggard == nil || laggard.missed == 0 {
+		return false
+	}
+	var prompt []totem.NodeID
+	for _, path := range p.paths.all {
+		if path.answered>>d.cfg.patience() != 0 && path.missed|path.queued == 0 && d.terms.of(path.id) != nil {
+			prompt = append(prompt, path.id)
+		}
+	}
+	if !d.quorateWith(prompt) || !slices.ContainsFunc(prompt, func(id totem.NodeID) bool { return !d.Replies(id) }) {
+		return false
+	}
+	p.probeUntil = now.Add(window * d.cfg.interval())
+	return true
+}

@@ -1,0 +1,30 @@
+package srp
+
+import (
+	"testing"
+
+	"github.com/corosync-go/corosync/daemon/totem/seq"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
+)
+
+func TestStuckMemberStallsOnlyAWaitingService(t *testing.T) {
+	var s milestone
+	last := seq.New(10)
+	visit := func(when string, n uint32, want bool) {
+		t.Helper()
+		aru := seq.New(n)
+		last = last.Next()
+		s.confirm(aru)
+		if got := s.reached(&wire.Token{Seq: last, ARU: aru}, last, 1, 0); got != want {
+			t.Errorf("%s: progress is %t", when, got)
+		}
+	}
+	visit("at first", 5, true)
+	visit("nobody waits", 5, true)
+	s.await(seq.New(8))
+	visit("a service waits", 5, false)
+	visit("the member advances", 6, true)
+	visit("it is stuck again", 6, false)
+	visit("it has the awaited message", 8, true)
+	visit("the wait is over", 8, true)
+}

@@ -1,0 +1,56 @@
+//go:build system
+
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/clients"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// mixedRing is a fault of 40 s in a cluster with C nodes.
+func mixedRing(seed uint64, nodes int, cNodes []int, traffic faults.Traffic, f fault.Fault) faults.Scenario {
+	s := fiveMinutes(seed, nodes, 0, f)
+	s.CNodes, s.Traffic, s.Duration = cNodes, traffic, 40*time.Second
+	return s
+}
+
+// The successor of the C node retransmits whole frames, at the lowest pacing rate.
+func TestPacingMakesNoCulprit(t *testing.T) {
+	t.Parallel()
+	available(t, mixedRing(10319, 5, []int{1}, faults.Steady(100_000), fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: 15}))
+}
+
+// A whole frame needs about a hundred attempts to reach the lossy node. C nodes continue meanwhile, and keep it.
+func TestLaggardHoldsUpNobody(t *testing.T) {
+	t.Parallel()
+	for n := range 6 {
+		loss := fault.Fault{Kind: fault.Loss, Node: 1 + n/3, Percent: 10, Direction: fault.Inbound}
+		s := mixedRing(uint64(2+n), 3, [][]int{{1, 2}, {2}, {1}}[n%3], faults.Pacemaker(), loss)
+		s.Duration = 6 * time.Minute
+		_, a := available(t, s)
+		if c := upstreamScore(s); a.score.Resets.Count() > 0 || a.score.Stalled > c.Stalled {
+			t.Errorf("%v: %v; with upstream's rules: %v", s, a.score, c)
+		}
+	}
+}
+
+func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
+	t.Parallel()
+	rejected := mixedRing(8195, 5, []int{1, 3, 5}, faults.DLM(), fault.Fault{Kind: fault.Flap, Node: 2, Down: 900 * time.Millisecond, Period: time.Second})
+	rejected.Votes = []int{1, 1, 1, 1, 2}
+	recovering := mixedRing(7411, 4, []int{2, 3}, faults.Pmxcfs(), fault.Fault{Kind: fault.Flap, Node: 4, Down: 2500 * time.Millisecond, Period: 5 * time.Second})
+	recovering.Token = time.Second
+	for name, s := range map[string]faults.Scenario{
+		"a member declares it failed":       rejected,
+		"it is quarantined in a recovery":   recovering,
+		"its own consensus timeout expires": mixedRing(9951, 5, []int{1, 3, 4}, faults.Steady(10_000), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90}),
+	} {
+		if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(s.Faulty()...) || a.score.Owners != 0 {
+			t.Errorf("%s: %v", name, a.score)
+		}
+	}
+}
