@@ -25,10 +25,12 @@ type milestone struct {
 }
 
 // await takes the message that a service needs all members to have.
-func (s *milestone) await(n seq.Num) { s.awaiting, s.awaited = true, n }
+func (f *flowState) await(n seq.Num) { f.milestone.awaiting, f.milestone.awaited = true, n }
 
 // confirm takes the last message that all members have.
-func (s *milestone) confirm(safe seq.Num) { s.awaiting = s.awaiting && safe.LT(s.awaited) }
+func (f *flowState) confirm(safe seq.Num) {
+	f.milestone.awaiting = f.milestone.awaiting && safe.LT(f.milestone.awaited)
+}
 
 // followOutage makes the milestone wait for the first rotation after an outage, which ends at last, instead of the send queue.
 // The backlog would join short outages into one long stall.
@@ -93,7 +95,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
 	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
-	m.flow.milestone.confirm(m.Safe())
+	m.flow.confirm(m.Safe())
 	var progress, recovered bool
 	if !m.waitingTransAck {
 		progress, recovered = m.flow.progressed(&m.cfg, t, m.order.delivered, sent, m.backlog())

@@ -8,14 +8,14 @@ import (
 )
 
 func TestStuckMemberStallsOnlyAWaitingService(t *testing.T) {
-	var s milestone
+	var s flowState
 	last := seq.New(10)
 	visit := func(when string, n uint32, want bool) {
 		t.Helper()
 		aru := seq.New(n)
 		last = last.Next()
 		s.confirm(aru)
-		if got := s.reached(&wire.Token{Seq: last, ARU: aru}, last, 1, 0); got != want {
+		if got := s.milestone.reached(&wire.Token{Seq: last, ARU: aru}, last, 1, 0); got != want {
 			t.Errorf("%s: progress is %t", when, got)
 		}
 	}

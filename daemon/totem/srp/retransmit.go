@@ -20,8 +20,7 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 	if m.slices.crowdedOut && m.backlog() > 0 {
 		allowed = 0
 	}
-	m.slices.crowdedOut = false
-	served := uint32(0)
+	served, whole := uint32(0), false
 	m.slices.filterRequests(t, func(r wire.RTR, wanted wire.SliceSet) (keep bool) {
 		if !m.order.canBeMissing(m.members.state, t, r) {
 			return false
@@ -35,12 +34,13 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 		}
 		size := m.retransmit(r.Seq, it, wanted)
 		m.cfg.congestion().Sending(r.Seq, size, it.retransmitted(m.id, size))
-		m.slices.crowdedOut = wanted == wire.WholeFrame && size > usualFrame && m.cfg.congestion().Full()
+		whole = wanted == wire.WholeFrame && size > usualFrame
 		m.stats.McastRetx++
 		m.stats.McastRx++
 		served++
 		return false
 	})
+	m.slices.setCrowdedOut(whole && m.cfg.congestion().Full())
 	return served
 }
 

@@ -17,7 +17,7 @@ func (m *Machine) Sequenced() bool { return m.short != nil && m.short.right.Sequ
 
 // AwaitingSafe notes that a client waits for [Machine.Safe]. It has no outputs, so it may be called at any time.
 func (m *Machine) AwaitingSafe() {
-	m.flow.milestone.await(m.order.delivered)
+	m.flow.await(m.order.delivered)
 	if m.short != nil {
 		m.short.traffic.Confirm()
 	}

@@ -45,6 +45,8 @@ func (s *sliceState) visit(t *wire.Token, frame []byte, aru seq.Num) {
 	s.partial = slices.DeleteFunc(s.partial, func(p partialFrame) bool { return p.id.ring != t.Ring || p.id.seq.LTE(aru) })
 }
 
+func (s *sliceState) setCrowdedOut(on bool) { s.crowdedOut = on }
+
 func (s *sliceState) missing(id frameID) wire.SliceSet {
 	if i := s.find(id); i >= 0 {
 		return s.partial[i].missing
