@@ -1,6 +1,7 @@
 package earshot
 
 import (
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -343,19 +344,21 @@ func (t *Table) unheardBy(now clock.Instant, id totem.NodeID, nodes, ring []tote
 
 // question is what the sets follow from. It mostly stays the same for minutes, and is asked with each frame.
 type question struct {
-	nodes [2][]totem.NodeID    `handover:"nodes"` // before and now
-	reps  [2][]totem.NodeID    `handover:"reps"`  // of their last rings: while rings come and go in quick succession, nodes know different numbers
-	pairs [2][][2]totem.NodeID `handover:"pairs"`
-	given Apart                `handover:"given"` // the answer to the one before
+	nodes [2][]totem.NodeID       `handover:"nodes"` // before and now
+	reps  [2][]totem.NodeID       `handover:"reps"`  // of their last rings: while rings come and go in quick succession, nodes know different numbers
+	pairs [2][][2]totem.NodeID    `handover:"pairs"`
+	votes map[totem.NodeID]uint32 `handover:"-"`
+	given Apart                   `handover:"given"` // the answer to the one before
 }
 
 // answer returns the set of a node, and the pairs.
 func (q *question) answer(self totem.NodeID, votes map[totem.NodeID]uint32) Apart {
-	if slices.Equal(q.nodes[0], q.nodes[1]) && slices.Equal(q.reps[0], q.reps[1]) && slices.Equal(q.pairs[0], q.pairs[1]) {
+	if slices.Equal(q.nodes[0], q.nodes[1]) && slices.Equal(q.reps[0], q.reps[1]) && slices.Equal(q.pairs[0], q.pairs[1]) &&
+		maps.Equal(q.votes, votes) {
 		return q.given
 	}
 	g := newGraph(q.nodes[1], q.reps[1])
-	g.votes = votes
+	g.votes, q.votes = votes, votes
 	for _, p := range q.pairs[1] {
 		g.cut(slices.Index(g.nodes, p[0]), slices.Index(g.nodes, p[1]))
 	}
