@@ -10,16 +10,17 @@ import (
 // milestoneBytes bounds the part of the send queue that a milestone covers, so that a busy client is no stall.
 const milestoneBytes = 128 << 10
 
-// milestone defines progress: this node has delivered what was waiting at the last one. A ring on which tokens and single
-// frames still trickle through can be stalled for its clients. A member that is stuck holds up only itself, unless a
-// service waits for all members.
+// milestone defines progress: this node has delivered what was waiting at the last one, and no member is stuck. A ring on
+// which tokens and single frames still trickle through can be stalled for its clients.
 type milestone struct {
 	set bool
 	// unsent frames of this node have yet to get their numbers. last is the highest number so far.
 	unsent uint32
 	last   seq.Num
-	// aru is what all members had received. While awaiting, a service needs it to reach awaited.
+	// aru is what all members had received. One that lags holds up nobody as long as it advances. While awaiting, a service needs
+	// it to reach awaited.
 	aru, awaited seq.Num
+	lenient      bool
 	awaiting     bool
 	afterOutage  bool
 }
@@ -27,9 +28,12 @@ type milestone struct {
 // await takes the message that a service needs all members to have.
 func (f *flowState) await(n seq.Num) { f.milestone.awaiting, f.milestone.awaited = true, n }
 
-// confirm takes the last message that all members have.
-func (f *flowState) confirm(safe seq.Num) {
-	f.milestone.awaiting = f.milestone.awaiting && safe.LT(f.milestone.awaited)
+// confirm takes the last message that all members have. In a mixed ring, frames are retransmitted whole, so even moderate loss
+// keeps a member stuck for long. That counts as a stall only if a service waits for it.
+func (f *flowState) confirm(safe seq.Num, mixed bool) {
+	s := &f.milestone
+	s.awaiting = s.awaiting && safe.LT(s.awaited)
+	s.lenient = mixed && !s.awaiting
 }
 
 // followOutage makes the milestone wait for the first rotation after an outage, which ends at last, instead of the send queue.
@@ -45,7 +49,7 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 	if s.unsent > 0 {
 		s.unsent, s.last = min(s.unsent-min(s.unsent, sent), waiting), t.Seq
 	}
-	if s.set && (s.unsent > 0 || delivered.LT(s.last) || s.awaiting && t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
+	if s.set && (s.unsent > 0 || delivered.LT(s.last) || !s.lenient && t.ARU.LT(s.last) && t.ARU.LTE(s.aru)) {
 		return false
 	}
 	s.set, s.unsent, s.last, s.aru, s.afterOutage = true, waiting, t.Seq, t.ARU, false
@@ -95,7 +99,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
 	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
-	m.flow.confirm(m.Safe())
+	m.flow.confirm(m.Safe(), t.ARUAddr != 0 && m.cfg.usesSlices() && m.members.mixed(m.id, m.detector.Replies))
 	var progress, recovered bool
 	if !m.waitingTransAck {
 		progress, recovered = m.flow.progressed(&m.cfg, t, m.order.delivered, sent, m.backlog())

@@ -7,14 +7,14 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-func TestStuckMemberStallsOnlyAWaitingService(t *testing.T) {
+func TestStuckMember(t *testing.T) {
 	var s flowState
-	last := seq.New(10)
+	last, mixed := seq.New(10), true
 	visit := func(when string, n uint32, want bool) {
 		t.Helper()
 		aru := seq.New(n)
 		last = last.Next()
-		s.confirm(aru)
+		s.confirm(aru, mixed)
 		if got := s.milestone.reached(&wire.Token{Seq: last, ARU: aru}, last, 1, 0); got != want {
 			t.Errorf("%s: progress is %t", when, got)
 		}
@@ -27,4 +27,6 @@ func TestStuckMemberStallsOnlyAWaitingService(t *testing.T) {
 	visit("it is stuck again", 6, false)
 	visit("it has the awaited message", 8, true)
 	visit("the wait is over", 8, true)
+	mixed = false
+	visit("all members use slices", 8, false)
 }

@@ -37,7 +37,11 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	})
 	// The consensus timeout spares the nodes of which a single JOIN has arrived, so part of their quorum may have failed already.
 	others := silent
-	if slices.ContainsFunc(silent, d.backed) {
+	heard := func(id totem.NodeID) bool {
+		p := d.progress.paths.find(id)
+		return now.Sub(max(p.heardAt, p.reportedAt, p.repliedAt)) < d.cfg.Consensus
+	}
+	if slices.ContainsFunc(silent, d.backed) || !slices.ContainsFunc(silent, heard) {
 		others = append(d.membersExcept(candidates), silent...)
 	}
 	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(others) {
@@ -46,7 +50,7 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	return silent
 }
 
-// backed reports whether a peer has shown that it has a quorum without this node. Silence alone does not: the peer may be the only
+// backed reports whether a peer has shown that it has a quorum without this node. A short silence does not: the peer may be the only
 // other survivor of a failure.
 func (d *Detector) backed(id totem.NodeID) bool {
 	p := d.progress.paths.find(id)

@@ -103,9 +103,13 @@ func (d *Detector) Heard(now clock.Instant, from totem.NodeID, member bool, trai
 		d.unanswered = 0
 	}
 	d.matrix.Heard(now, from)
+	p := d.progress.paths.find(from)
+	if p != nil {
+		p.heardAt = now
+	}
 	wire.ParseHearings(trailer, 0, foreign, func(h *wire.Hearing) {
 		d.matrix.Take(now, h)
-		if p := d.progress.paths.find(from); p != nil && h.Node == from {
+		if p != nil && h.Node == from {
 			p.unheard = append(p.unheard[:0], h.Deaf...)
 		}
 	})

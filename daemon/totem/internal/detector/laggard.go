@@ -1,8 +1,6 @@
 package detector
 
 import (
-	"slices"
-
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -20,7 +18,7 @@ func (d *Detector) WatchLaggard(now clock.Instant, id totem.NodeID) bool {
 			prompt = append(prompt, path.id)
 		}
 	}
-	if !d.quorateWith(prompt) || !slices.ContainsFunc(prompt, func(id totem.NodeID) bool { return !d.Replies(id) }) {
+	if !d.quorateWith(prompt) || d.allReply(prompt) {
 		return false
 	}
 	p.probeUntil = now.Add(window * d.cfg.interval())

@@ -46,6 +46,8 @@ type path struct {
 	reportedAt clock.Instant
 	// unheard are the nodes from which the peer receives nothing, by its last connectivity report.
 	unheard []totem.NodeID
+	// heardAt is its last membership frame or heartbeat.
+	heardAt clock.Instant
 }
 
 func (p *path) misses() int { return bits.OnesCount64(p.missed) }
@@ -153,17 +155,35 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	}
 }
 
+// separateOutages keeps the outages of a node from adding up while it responds in between. libknet takes seconds to use a link
+// again, so beside a C node one stall can span several. Postponing this node's withdrawal needs more evidence than postponing
+// the peer's eviction, so that the withdrawal still comes first.
+func (t *paths) separateOutages() {
+	const replies = 4
+	for _, p := range t.all {
+		run, lost := bits.TrailingZeros64(^((p.answered &^ p.queued) >> 1)), bits.OnesCount64(p.missed&^p.answered)
+		if lost > 0 && run >= replies && lost >= 2*p.randomLosses() {
+			p.inconclusiveAt = p.repliedAt
+		}
+		if lost > 0 && run >= 2*replies && lost >= 3*p.randomLosses() {
+			p.excusedAt = p.repliedAt
+		}
+	}
+}
+
 // abstain applies to a node with a fault of its own. If it is overloaded, a peer must be a culprit throughout its timeout,
 // because in an overloaded cluster each is for a moment. If it misses probes on most paths, the peer's must not be the best.
+// If half of its probes are queued on every path, it judges nobody.
 func (t *paths) abstain(patience int, overloaded bool, culprits []totem.NodeID) {
 	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & latest(2*patience)) }
-	fewest := window
+	fewest, congested := window, true
 	for _, p := range t.all {
 		fewest = min(fewest, impaired(p))
+		congested = congested && bits.OnesCount64(p.queued&latest(2*patience)) >= patience
 	}
 	for _, p := range t.all {
 		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin
-		if overloaded && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window {
+		if overloaded && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window || congested {
 			p.inconclusiveAt = p.repliedAt
 		}
 	}

@@ -61,3 +61,32 @@ func TestNewcomerIsNotHealthier(t *testing.T) {
 		t.Errorf("the newcomer: %t, the member: %t", d.Healthier(3, 2), d.Healthier(4, 2))
 	}
 }
+
+func TestOutagesAreSeparated(t *testing.T) {
+	for name, c := range map[string]struct {
+		lost, queued   uint64
+		spared, waited bool
+	}{
+		"outage continues":      {lost: latest(20)},
+		"outage has just ended": {lost: latest(20) << 6, spared: true},
+		"outage is over":        {lost: latest(20) << 10, spared: true, waited: true},
+		"queue is still full":   {lost: latest(20) << 10, queued: latest(10)},
+		"random loss":           {lost: 0x5b35 << 10},
+	} {
+		p := &path{answered: ^c.lost &^ 1, missed: c.lost, queued: c.queued, repliedAt: start}
+		(&paths{all: []*path{p}}).separateOutages()
+		if spared, waited := p.inconclusiveAt == start, p.excusedAt == start; spared != c.spared || waited != c.waited {
+			t.Errorf("%s: eviction postponed: %t, withdrawal postponed: %t", name, spared, waited)
+		}
+	}
+}
+
+func TestCongestedNodeJudgesNobody(t *testing.T) {
+	for queued, abstains := range map[uint64]bool{0: false, latest(window): true} {
+		peer := &path{id: 3, queued: latest(window), repliedAt: start}
+		(&paths{all: []*path{{id: 2, queued: queued}, peer}}).abstain(10, false, ids{3})
+		if got := peer.inconclusiveAt == start; got != abstains {
+			t.Errorf("with the probes %x queued on the other path, it abstains: %t", queued, got)
+		}
+	}
+}

@@ -157,7 +157,8 @@ type Advice struct {
 	// Probe are the nodes to send a probe to.
 	Probe []totem.NodeID
 	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
-	// probes or this node is starved, so that they do not add to an overload that affects all nodes.
+	// probes or this node is starved, so that they do not add to an overload that affects all nodes. Nor is it
+	// while probes are queued in a stall below the token timeout, because they can fill a narrow link that would have recovered.
 	Large bool
 	// Failed have stalled delivery for as long as a dead node does.
 	Failed []totem.NodeID
@@ -194,6 +195,9 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	targets := d.targets(now, candidates)
 	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.excuse(&d.cfg, candidates)
+	if d.cfg.Echo && !d.allReply(candidates) {
+		p.paths.separateOutages()
+	}
 	overloaded := p.starved != 0 || p.paths.background > 0 && p.delayed != 0
 	p.paths.abstain(d.cfg.patience(), overloaded, p.culprits)
 	d.findPoorPaths(now, candidates)
@@ -201,7 +205,8 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	d.review(now)
-	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
+	queues := slices.ContainsFunc(p.paths.all, func(p *path) bool { return p.queued != 0 })
+	troubled := p.stallTo != 0 && (!queues || p.stallTo.Sub(p.stallFrom) >= d.cfg.Token) && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
 	congested := p.paths.baseline >= suspectMargin || p.starved != 0
 	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && !congested, Failed: failed}
 }
@@ -242,6 +247,10 @@ func (d *Detector) targets(now clock.Instant, candidates []totem.NodeID) []totem
 		}
 	}
 	return targets
+}
+
+func (d *Detector) allReply(nodes []totem.NodeID) bool {
+	return !slices.ContainsFunc(nodes, func(id totem.NodeID) bool { return id != d.cfg.Self && !d.Replies(id) })
 }
 
 func (d *Detector) quorateWith(others []totem.NodeID) bool {
@@ -296,7 +305,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		most = max(most, misses(id))
 	}
 	// A verdict that rests on reports holds until the stall ends, because pacing can hide a narrow link from the probes.
-	reported := !slices.ContainsFunc(candidates, func(id totem.NodeID) bool { return id != d.cfg.Self && !d.Replies(id) })
+	reported := d.allReply(candidates)
 	for _, id := range candidates {
 		earlier := d.quarantine.find(id)
 		if blamed := reported && earlier != nil && earlier.chargedAt > p.since; !blamed && !d.Culprit(id) || 2*misses(id) <= most {
