@@ -27,7 +27,7 @@ func TestShortOutagesBesideCQuarantineNobody(t *testing.T) {
 	stop()
 	c.WaitRing(time.Minute)
 	for _, n := range c.Nodes {
-		if strings.Contains(n.Logs(), "Quarantining node") {
+		if strings.Contains(n.ReadLog(), "Quarantining node") {
 			t.Errorf("node %d has imposed a quarantine", n.ID)
 		}
 	}
