@@ -252,3 +252,15 @@ func TestSickNodeQuarantinesNobody(t *testing.T) {
 	t.Parallel()
 	available(t, faults.DrawAny(14365))
 }
+
+// The node learns of its quarantine in a recovery that needs its messages.
+func TestQuarantineDuringARecovery(t *testing.T) {
+	t.Parallel()
+	for _, n := range []uint64{8212, 11662} {
+		s := faults.DrawAny(n)
+		if s.Transport != "udpu" || len(s.Episodes()) != 4 {
+			t.Fatalf("seed %d draws another scenario: %v", n, s)
+		}
+		available(t, s)
+	}
+}

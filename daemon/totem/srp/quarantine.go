@@ -92,9 +92,9 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 }
 
 // followIsolation withdraws a quarantined node. It passes on the last token of a recovery first, or else some healthy members would
-// install the ring and others not.
+// install the ring and others not. It no longer multicasts, so it must not wait for a recovery in which messages are missing.
 func (m *Machine) followIsolation() {
-	if m.detector.Isolated() && !m.recovering() {
+	if ending := m.recovering() && m.order.safe.whole; m.detector.Isolated() && !ending {
 		m.withdraw()
 	}
 }
