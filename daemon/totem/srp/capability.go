@@ -14,6 +14,7 @@ const suspension = time.Second
 // capability is this node's promise to understand the token's trailer at its next visit. A release without the shortcuts
 // would use numbers that a sequencer has assigned, so a hand-over waits until no member can rely on that promise.
 type capability struct {
+	suspendedAt    clock.Instant
 	suspendedUntil clock.Instant
 	relied         bool
 	// draining is set until this node has the messages up to last, which include all granted ones.
@@ -31,7 +32,12 @@ func unanimous(count *uint32, agrees bool, members int) bool {
 	return *count == enough
 }
 
-func (c *capability) suspend(now clock.Instant) { c.suspendedUntil = now.Add(suspension) }
+func (c *capability) suspend(now clock.Instant) {
+	if c.promises(now) {
+		c.suspendedAt = now
+	}
+	c.suspendedUntil = now.Add(suspension)
+}
 
 func (c *capability) promises(now clock.Instant) bool { return now >= c.suspendedUntil }
 
@@ -65,6 +71,7 @@ func (m *Machine) SuspendShortcuts(now clock.Instant) bool {
 		m.cancelHold()
 		m.end()
 	}
+	// Release 0.4.0 refuses to take over while a message waits for receipts. Under steady load one may always do so.
 	next := m.order.message(Operational, m.order.delivered.Next())
-	return m.capability.released() && (!m.Withholding() || !next.sequenced()) // release 0.4.0 would refuse that state
+	return m.capability.released() && (!m.Withholding() || !next.sequenced() || now.Sub(m.capability.suspendedAt) >= suspension)
 }
