@@ -114,6 +114,7 @@ func New(env Env, handler Handler) *Handle {
 	h.alarm = env.Turns.NewAlarm(h.tick)
 	h.in.box = net.NewInbox(inboxSize)
 	h.crypt.clear = true
+	h.pool.Extended = env.Incarnation != 0
 	h.tunnel.h = h
 	return h
 }

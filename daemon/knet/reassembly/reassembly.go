@@ -12,6 +12,10 @@ import (
 // when it is more than maxPartial numbers old.
 const maxPartial = 32
 
+// extendedAge replaces that age for a peer with an incarnation. Its probes, receipts and repeated tokens use up numbers while
+// reordered fragments are still in transit.
+const extendedAge = 1024
+
 // A restarted peer uses the same numbers for other messages, whose fragments must not be mixed. Its incarnation tells them
 // apart. For a peer without one, only the gap between two fragments does.
 const (
@@ -34,7 +38,12 @@ var (
 )
 
 // Pool has the buffers of fragmented messages, for all peers.
-type Pool struct{ free [][]byte }
+type Pool struct {
+	// Extended keeps the partial messages of peers with an incarnation for longer than libknet does.
+	Extended bool
+
+	free [][]byte
+}
 
 // Get returns a buffer of MaxMessage bytes, to be given back with Put.
 func (p *Pool) Get() []byte {
@@ -228,8 +237,12 @@ func (p *Peer) drop(i int) {
 
 // expire gives up the messages that are too far behind.
 func (p *Peer) expire() {
+	age := uint16(maxPartial)
+	if p.pool.Extended && p.incarnation != 0 {
+		age = extendedAge
+	}
 	for i := len(p.partial) - 1; i >= 0; i-- {
-		if p.last-p.partial[i].Seq > maxPartial {
+		if p.last-p.partial[i].Seq > age {
 			p.drop(i)
 		}
 	}
