@@ -17,7 +17,7 @@ var windowMutants = []codeMutant{
 	{name: "nobody waits for a few messages", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"		p.quick = quickVisits\n", "		if !MUTANT {\n			p.quick = quickVisits\n		}\n"}}},
 	{name: "few large frames are still too many", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	if p.quick > 0 {\n		least =", "	if p.quick > 0 && !MUTANT {\n		least ="}}},
+		{"	if p.quick > 0 && rotation", "	if p.quick > 0 && !MUTANT && rotation"}}},
 	{name: "who sends less than others stays behind", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"	case behind:\n", "	case behind && !MUTANT:\n"}}},
 	{name: "windows grow beyond their setting", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{

@@ -164,7 +164,8 @@ func (p *pace) visit(c *Config, t *wire.Token, rotation time.Duration, backlog u
 		grown = maxPace
 	}
 	least := uint32(paceUnit)
-	if p.quick > 0 {
+	// A fault, not the window, makes a rotation this slow. Retransmissions would then use up a small window at every visit.
+	if p.quick > 0 && rotation < leastOverdue {
 		least = min(max(paceUnit*usualFrame/uint32(max(c.NetMTU, 1)), 1), paceUnit)
 	}
 	p.grown = min(max(grown, least), maxPace)
