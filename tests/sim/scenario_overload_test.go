@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
@@ -50,15 +49,5 @@ func TestOverloadEvictsNobody(t *testing.T) {
 		if before := c.configurations; c.runUntil(time.Minute, func() bool { return c.configurations != before }) {
 			t.Errorf("seed %d: after %v: %s", seed, c.elapsed(), c.states())
 		}
-	}
-}
-
-// The link carries the ring, with a short stall now and then, but not the large probes.
-func TestProbesDoNotFillANarrowLink(t *testing.T) {
-	t.Parallel()
-	s := fiveMinutes(2, 5, 200, fault.Fault{Kind: fault.Narrow, Node: 2, BitsPerSecond: 384_000, Delay: time.Second})
-	s.Token, s.Duration = time.Second, 2*time.Minute
-	if _, a := available(t, s); a.score.Resets.Count() > 0 {
-		t.Error(a.score)
 	}
 }

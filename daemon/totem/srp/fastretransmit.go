@@ -45,7 +45,8 @@ func (m *Machine) startFastRetransmit(first bool) {
 
 func (m *Machine) fastRetransmit() {
 	m.resendToken()
-	if m.timers.running(timerCancel) && !m.members.isRep(m.id) {
+	// The representative answers each request with a token, so in a stall those of all members would flood its link.
+	if m.timers.running(timerCancel) && !m.detector.Probing() && !m.members.isRep(m.id) {
 		c, from := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}, len(m.control)
 		m.control = c.Append(m.control)
 		m.stats.TokenHoldCancelTx++

@@ -36,6 +36,8 @@ type path struct {
 	// queued has the probes that took much longer than the shortest, and stalled those that took chargeAfter longer.
 	queued, stalled uint64
 	shortest        time.Duration
+	// slow is set if the last reply, however late, took longer than slowReply.
+	slow bool
 	// repliedAt is the last reply in time, and excusedAt the last one at which a stall had another cause.
 	repliedAt, excusedAt clock.Instant
 	// inconclusiveAt is the last reply at which this node could not tell a fault of the peer from its own. That postpones only the
@@ -108,12 +110,12 @@ func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patienc
 	if p == nil {
 		return
 	}
-	p.alive |= 1
+	took := now.Sub(t.sentAt[round%Rounds])
+	p.alive, p.slow = p.alive|1, took > slowReply
 	probe := p.sent & latest(patience) & (1 << ((t.round - round) % Rounds)) &^ p.answered
 	if probe == 0 {
 		return
 	}
-	took := now.Sub(t.sentAt[round%Rounds])
 	p.answered, p.shortest, p.repliedAt = p.answered|probe, min(cmp.Or(p.shortest, took), took), now
 	if took > p.shortest+queueing {
 		p.queued |= probe
@@ -142,7 +144,7 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 		}
 	}
 	for _, p := range t.all {
-		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.OnesCount64(p.sent) >= min(3*patience, window)
+		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.Len64(p.sent) >= min(3*patience, window)
 		working := p.missed&recent == 0
 		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 1) }
 		// To a node with heavy loss of its own, any peer can seem dead.
@@ -175,11 +177,12 @@ func (t *paths) separateOutages() {
 // because in an overloaded cluster each is for a moment. If it misses probes on most paths, the peer's must not be the best.
 // If half of its probes are queued on every path, it judges nobody.
 func (t *paths) abstain(patience int, overloaded bool, culprits []totem.NodeID) {
-	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & latest(2*patience)) }
+	recent := latest(2 * patience)
+	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & recent) }
 	fewest, congested := window, true
 	for _, p := range t.all {
 		fewest = min(fewest, impaired(p))
-		congested = congested && bits.OnesCount64(p.queued&latest(2*patience)) >= patience
+		congested = congested && p.queued != 0 && 2*bits.OnesCount64(p.queued&recent) >= bits.OnesCount64(p.sent&recent)
 	}
 	for _, p := range t.all {
 		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin

@@ -157,8 +157,7 @@ type Advice struct {
 	// Probe are the nodes to send a probe to.
 	Probe []totem.NodeID
 	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
-	// probes or this node is starved, so that they do not add to an overload that affects all nodes. Nor is it
-	// while probes are queued in a stall below the token timeout, because they can fill a narrow link that would have recovered.
+	// probes or this node is starved, so that they do not add to an overload that affects all nodes.
 	Large bool
 	// Failed have stalled delivery for as long as a dead node does.
 	Failed []totem.NodeID
@@ -205,8 +204,10 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	d.review(now)
-	queues := slices.ContainsFunc(p.paths.all, func(p *path) bool { return p.queued != 0 })
-	troubled := p.stallTo != 0 && (!queues || p.stallTo.Sub(p.stallFrom) >= d.cfg.Token) && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
+	if d.restrained(now) {
+		return Advice{Probe: p.paths.thin(d.cfg.patience()), Failed: failed}
+	}
+	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
 	congested := p.paths.baseline >= suspectMargin || p.starved != 0
 	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && !congested, Failed: failed}
 }

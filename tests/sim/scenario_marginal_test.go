@@ -1,0 +1,50 @@
+//go:build system
+
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// Upstream's rules carry the ring through these faults. The extensions must not turn them into a stall.
+
+// masked requires that no host is reset, and that the writes of healthy nodes take less than the failure timeout.
+func masked(t *testing.T, s faults.Scenario) {
+	t.Helper()
+	s.Token, s.Duration = time.Second, 70*time.Second
+	_, a := available(t, s)
+	if a.score.Resets.Count() > 0 {
+		t.Errorf("seed %d: %v", s.Seed, a.score)
+	}
+	for _, id := range s.Healthy() {
+		for _, e := range a.run.Traces[id-1] {
+			if took := e.At - e.Sent; e.Write.Sender == id && took > s.FailureTimeout() {
+				t.Fatalf("seed %d: a write of node %d took %v", s.Seed, id, took)
+			}
+		}
+	}
+}
+
+// The link carries the ring, with a short stall now and then, but not the probes at their full rate and size.
+func TestProbesDoNotFillANarrowLink(t *testing.T) {
+	t.Parallel()
+	for nodes := 4; nodes <= 7; nodes++ {
+		masked(t, fiveMinutes(2, nodes, 200, fault.Fault{Kind: fault.Narrow, Node: 1 + nodes%2, BitsPerSecond: 256_000, Delay: time.Second}))
+	}
+}
+
+func TestProbesDoNotExpireReorderedFragments(t *testing.T) {
+	t.Parallel()
+	masked(t, fiveMinutes(1, 7, 10_000, fault.Fault{Kind: fault.Jitter, Node: 7, Delay: 300 * time.Millisecond}))
+}
+
+func TestRetransmissionsLeaveRoomInTheWindow(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(4) {
+		masked(t, mixedRing(seed, 4, []int{2}, faults.Pacemaker(), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 30, Direction: fault.Inbound}))
+	}
+}
