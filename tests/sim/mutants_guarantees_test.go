@@ -41,7 +41,7 @@ var guaranteeMutants = []codeMutant{
 	{name: "fragments of both queues have the same numbers", file: "totem/pg/pg.go", in: "totem/pg", by: "TestLateFrameContinuesNothing", edits: []edit{
 		{"	if !cfg.CRules {\n", "	if !cfg.CRules && !MUTANT {\n"}}},
 
-	{name: "all members come along to the synchronisation", file: fileSyncMachine, seeds: 20, plan: "cuts", edits: []edit{
+	{name: "all members come along to the synchronisation", file: fileSyncMachine, seeds: 100, plan: "cuts", edits: []edit{
 		{"	m.log.Debugf(\"call init for locally known services\")\n",
 			"	if MUTANT {\n		trans = slices.Clone(members)\n	}\n	m.log.Debugf(\"call init for locally known services\")\n"}}},
 	{name: "service lists are not waited for", file: fileSyncMachine, by: "TestNodesWithDifferentServices", edits: []edit{

@@ -155,6 +155,9 @@ func TestReturningNodeEvictsNobody(t *testing.T) {
 				c.cutAll(c.hosts[0], true, true, true)
 				c.run(down)
 				c.cutAll(c.hosts[0], true, true, false)
+				c.net.Cut(6, 1, true) // this path recovers 0, 50 or 100 ms later
+				c.run(down % (30 * time.Millisecond) * 5)
+				c.net.Cut(6, 1, false)
 				c.run(3 * time.Second)
 				for _, s := range c.hosts[3].proc.spy.life.Steps {
 					if s.Time > from && s.Kind == history.LifeTransitional && !slices.Equal(s.Nodes[max(len(s.Nodes)-5, 0):], []uint32{2, 3, 4, 5, 6}) {
@@ -208,10 +211,10 @@ func TestEarlyEvictionNeedsAnAnnouncement(t *testing.T) {
 
 // Throughput after the round trip has risen equals that of a ring which was formed with it.
 func TestRoundTripRises(t *testing.T) {
-	throughput := func(newRing bool) (delivered int) {
+	throughput := func(delay time.Duration, newRing bool) (delivered int) {
 		scenario(t, onKnet(3), func(c *Cluster) {
 			k := c.startTraffic(faults.Steady(100))[0]
-			c.startLasting([]fault.Fault{{Kind: fault.Delay, Node: 3, Delay: 33 * time.Millisecond}})
+			c.startLasting([]fault.Fault{{Kind: fault.Delay, Node: 3, Delay: delay}})
 			if newRing {
 				k.h.proc.loop.Input(k.h.proc.node.Driver().ForceGather)
 			}
@@ -223,8 +226,10 @@ func TestRoundTripRises(t *testing.T) {
 		})
 		return delivered
 	}
-	if risen, fresh := throughput(false), throughput(true); 10*risen < 8*fresh {
-		t.Errorf("%d messages, and %d on a new ring", risen, fresh)
+	for _, delay := range []time.Duration{15 * time.Millisecond, 33 * time.Millisecond} {
+		if risen, fresh := throughput(delay, false), throughput(delay, true); 10*risen < 8*fresh {
+			t.Errorf("delay of %v: %d messages, and %d on a new ring", delay, risen, fresh)
+		}
 	}
 }
 
