@@ -19,7 +19,7 @@ func (h host) Exit(status int) { h.exit(status) }
 // Reload reads the file on another goroutine and applies it on this one. A change of the encryption is over when done is
 // called, so no phase messages have to follow.
 func (h host) Reload(done func(changedCrypto bool, err error)) {
-	h.reloader().request(func(err error) { done(false, err) })
+	h.reloader().delivered(func(err error) { done(false, err) })
 }
 
 // CryptoPhase makes a step of a change of the encryption. Only knet encrypts.

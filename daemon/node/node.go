@@ -183,6 +183,7 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	n.driver, err = driver.New(driver.Config{
 		SRP: n.protocol(c), Members: members(c), Loop: env.Turns, Transport: n.wire(), Store: env.Store, Rand: env.Rand,
 		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Streaming: n.streaming, Egress: n.egress, Echo: echo,
+		Preview: n.previewFrame,
 	}, ringHandler{n})
 	if err != nil {
 		return nil, err
@@ -449,7 +450,7 @@ func (n *Node) leave() {
 // Reload reads the configuration again, as a client's request does on every node, but on this one only (SIGHUP).
 func (n *Node) Reload() {
 	n.log.Noticef("Config reload requested by signal")
-	host{n}.Reload(func(_ bool, err error) {
+	n.reloader().request(func(err error) {
 		if err == nil {
 			n.log.Noticef("Config reload done")
 		}

@@ -20,6 +20,7 @@ type reloader struct {
 	machine *rekey.Machine
 
 	waiting []*reloadRequest // oldest first
+	early   []*earlyReload   // oldest first
 	current *reloadRun
 	refusal string // of the last file
 }
@@ -134,6 +135,9 @@ func (r *reloader) complete(err error) {
 func (r *reloader) confchg(c *totem.Configuration) {
 	for _, request := range r.waiting {
 		request.left = rekey.Union(request.left, c.Left)
+	}
+	if c.Type == totem.RegularConfiguration {
+		r.early = nil
 	}
 	r.machine.Confchg(c)
 }

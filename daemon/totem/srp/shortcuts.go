@@ -24,6 +24,7 @@ type shortcuts struct {
 	receipts     sequencer.Receipts
 	outstanding  sequencer.Outstanding
 	acknowledged seq.Num         // by this node
+	previewed    seq.Num         // see Machine.Preview
 	pair         [2]totem.NodeID // scratch space
 }
 
@@ -53,7 +54,7 @@ func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
 		}
 		m.short = &shortcuts{
 			right: sequencer.NewRight(m.id, s), sender: sequencer.NewSender(t.Seq), route: route.New(m.id, m.members.memb),
-			receipts: sequencer.NewReceipts(m.order.delivered), acknowledged: m.order.delivered,
+			receipts: sequencer.NewReceipts(m.order.delivered), acknowledged: m.order.delivered, previewed: m.order.delivered,
 			outstanding: sequencer.NewOutstanding(m.order.safe.all),
 		}
 	}

@@ -1,0 +1,10 @@
+package driver
+
+import "github.com/corosync-go/corosync/daemon/totem/srp"
+
+// preview follows the outputs of each input.
+func (d *Driver) preview() {
+	if m, ok := d.untraced().(*srp.Machine); ok && d.cfg.Preview != nil {
+		m.Preview(d.cfg.Preview)
+	}
+}
