@@ -10,7 +10,7 @@ import (
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
-// Upstream's rules carry the ring through these faults. The extensions must not turn them into a stall.
+// The traffic of the extensions must not turn a fault that upstream survives into an eviction.
 
 // masked requires that no host is reset, and that the writes of healthy nodes take less than the failure timeout.
 func masked(t *testing.T, s faults.Scenario) {
@@ -46,5 +46,13 @@ func TestRetransmissionsLeaveRoomInTheWindow(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		masked(t, mixedRing(seed, 4, []int{2}, faults.Pacemaker(), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 30, Direction: fault.Inbound}))
+	}
+}
+
+// These links cannot carry the ring. Fewer probes must not delay the eviction.
+func TestThinnedProbesStillFindAnOverloadedLink(t *testing.T) {
+	t.Parallel()
+	for _, seed := range []uint64{1921, 3149, 6083, 8641} {
+		available(t, faults.DrawAny(seed))
 	}
 }

@@ -145,7 +145,7 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	}
 	for _, p := range t.all {
 		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.Len64(p.sent) >= min(3*patience, window)
-		working := p.missed&recent == 0
+		working := p.missed&recent == 0 && p.answered&latest(patience+1) != 0 // thinning can leave no recent miss
 		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 1) }
 		// To a node with heavy loss of its own, any peer can seem dead.
 		confirmed := func(o *path) bool {
