@@ -13,9 +13,9 @@ import (
 // The traffic of the extensions must not turn a fault that upstream survives into an eviction.
 
 // masked requires that no host is reset, and that the writes of healthy nodes take less than the failure timeout.
-func masked(t *testing.T, s faults.Scenario) {
+func masked(t *testing.T, length time.Duration, s faults.Scenario) {
 	t.Helper()
-	s.Token, s.Duration = time.Second, 70*time.Second
+	s.Token, s.Duration = time.Second, length
 	_, a := available(t, s)
 	if a.score.Resets.Count() > 0 {
 		t.Errorf("seed %d: %v", s.Seed, a.score)
@@ -33,19 +33,21 @@ func masked(t *testing.T, s faults.Scenario) {
 func TestProbesDoNotFillANarrowLink(t *testing.T) {
 	t.Parallel()
 	for nodes := 4; nodes <= 7; nodes++ {
-		masked(t, fiveMinutes(2, nodes, 200, fault.Fault{Kind: fault.Narrow, Node: 1 + nodes%2, BitsPerSecond: 256_000, Delay: time.Second}))
+		narrow := fault.Fault{Kind: fault.Narrow, Node: 1 + nodes%2, BitsPerSecond: 256_000, Delay: time.Second}
+		masked(t, 2*time.Minute, fiveMinutes(2, nodes, 200, narrow))
 	}
 }
 
 func TestProbesDoNotExpireReorderedFragments(t *testing.T) {
 	t.Parallel()
-	masked(t, fiveMinutes(1, 7, 10_000, fault.Fault{Kind: fault.Jitter, Node: 7, Delay: 300 * time.Millisecond}))
+	masked(t, 2*time.Minute, fiveMinutes(1, 7, 10_000, fault.Fault{Kind: fault.Jitter, Node: 7, Delay: 300 * time.Millisecond}))
 }
 
 func TestRetransmissionsLeaveRoomInTheWindow(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
-		masked(t, mixedRing(seed, 4, []int{2}, faults.Pacemaker(), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 30, Direction: fault.Inbound}))
+		loss := fault.Fault{Kind: fault.Loss, Node: 2, Percent: 30, Direction: fault.Inbound}
+		masked(t, 70*time.Second, mixedRing(seed, 4, []int{2}, faults.Pacemaker(), loss))
 	}
 }
 
