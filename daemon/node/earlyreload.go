@@ -2,7 +2,6 @@ package node
 
 import (
 	"github.com/corosync-go/corosync/daemon/service"
-	"github.com/corosync-go/corosync/daemon/totem/pg"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -22,19 +21,17 @@ func (e *earlyReload) respond() {
 	}
 }
 
-// previewFrame is the driver's Preview.
-func (n *Node) previewFrame(frame []byte, foreign bool) {
+// preview is the driver's Preview.
+func (n *Node) preview(group string, msg []byte, foreign bool) {
 	const request = uint32(service.CFG)<<16 | ipcmsg.ExecCfgReloadConfig
-	pg.Preview(frame, foreign, service.GroupExec, func(msg []byte, foreign bool) {
-		if len(msg) < ipcmsg.ExecCfgReloadConfigSize || ipcmsg.Order(foreign).Uint32(msg) != request || n.exiting {
-			return
-		}
-		r, e := n.reloader(), &earlyReload{}
-		r.early = append(r.early, e)
-		r.request(func(err error) {
-			e.finished, e.err = true, err
-			e.respond()
-		})
+	if group != service.GroupExec || len(msg) < ipcmsg.ExecCfgReloadConfigSize || ipcmsg.Order(foreign).Uint32(msg) != request || n.exiting {
+		return
+	}
+	r, e := n.reloader(), &earlyReload{}
+	r.early = append(r.early, e)
+	r.request(func(err error) {
+		e.finished, e.err = true, err
+		e.respond()
 	})
 }
 

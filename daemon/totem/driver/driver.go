@@ -54,8 +54,8 @@ type Config struct {
 	Pipelining func() bool
 	// Streaming, optional, reports whether a client is in the middle of a longer series of requests.
 	Streaming func() bool
-	// Preview, optional, gets the frames of [srp.Machine.Preview].
-	Preview func(frame []byte, foreign bool)
+	// Preview, optional, gets the small messages in the frames of [srp.Machine.Preview].
+	Preview func(group string, msg []byte, foreign bool)
 	// Fatal is called when the node cannot go on: the ring id cannot be stored, the network cannot be set up. The
 	// process is expected to end. After it nothing is executed any more.
 	Fatal func(error)

@@ -106,6 +106,8 @@ type PG struct {
 	buffers      bufferPool     `handover:"-"`
 	freeAssembly []*assembly    `handover:"-"`
 	leaving      []totem.NodeID `handover:"-"` // between a transitional configuration and the regular one
+
+	ahead map[totem.NodeID]lookahead `handover:"-"`
 }
 
 // New returns a layer in the state of a node that has not been in any ring: both directions transitional. It fails with

@@ -23,6 +23,7 @@ func (p *PG) Receive(from totem.NodeID, frame []byte, foreign bool, h Handler) {
 		p.Stats.Malformed++
 		return
 	}
+	p.catchUp(from)
 	frag, cont := frame[4], frame[5]
 	lens := frame[frameHeader:]
 	data := lens[lenSize*count:]

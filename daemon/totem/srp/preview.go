@@ -1,13 +1,14 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // Preview shows the frames that this node withholds, but that a member without the extensions may have delivered. Each is shown
 // once, and delivered before the next regular configuration. show must not keep the frame or give the machine an input.
-func (m *Machine) Preview(show func(frame []byte, foreign bool)) {
+func (m *Machine) Preview(show func(from totem.NodeID, frame []byte, foreign bool)) {
 	if m.short == nil {
 		return
 	}
@@ -17,6 +18,6 @@ func (m *Machine) Preview(show func(frame []byte, foreign bool)) {
 	}
 	for s = s.Next(); s.LTE(m.order.aru); s = s.Next() {
 		it := m.order.message(Operational, s)
-		show(it.frame[wire.McastHeaderLen:], it.foreign)
+		show(it.source, it.frame[wire.McastHeaderLen:], it.foreign)
 	}
 }
