@@ -39,7 +39,7 @@ func vocabulary(text string) []string {
 func TestReadOnlyMonitoring(t *testing.T) {
 	t.Parallel()
 	harness.Require(t, harness.Root)
-	c := New(t, Options{Nodes: 2, Transport: Knet, Daemon: withPlugins(t), Tail: "service {\nname: openais_ckpt\n}\n",
+	c := New(t, Options{Nodes: 2, TokenMS: -1, Transport: Knet, Daemon: withPlugins(t), Tail: "service {\nname: openais_ckpt\n}\n",
 		TotemText: "key: " + strings.Repeat("MARKER", 30) + "\n"})
 	c.UpAndFormed(patience)
 	n := c.Node(1)

@@ -82,7 +82,7 @@ func TestReplacePaths(t *testing.T) {
 // The log level does not affect a live upgrade.
 func TestReplaceWhileTracing(t *testing.T) {
 	t.Parallel()
-	c := New(t, Options{Daemon: GoDaemon(t), Logging: []KV{{Key: "debug", Value: "trace"}}})
+	c := New(t, Options{TokenMS: -1, Daemon: GoDaemon(t), Logging: []KV{{Key: "debug", Value: "trace"}}})
 	ring := c.UpAndFormed(patience)
 	c.Node(1).Exec(BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool"), "--replace")
 	if after := c.WaitRing(patience); after != ring {

@@ -20,7 +20,7 @@ func carelessServices(t *testing.T, names ...string) (sections string) {
 
 func TestCrashingServiceIsReported(t *testing.T) {
 	t.Parallel()
-	l := newSupervisionLab(t, Options{Tail: carelessServices(t, "crashing")})
+	l := newSupervisionLab(t, Options{TokenMS: -1, Tail: carelessServices(t, "crashing")})
 	l.await(1, 2, "service crashing on n1, n2, n3 keeps exiting (exit status 2)", l.status, "--nagios")
 	l.Node(2).WaitLog("service crashing: panic: last words", 0, patience)
 

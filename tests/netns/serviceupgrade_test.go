@@ -19,7 +19,7 @@ var transferableServices = []string{"clm", "ckpt", "evt", "lck", "msg", "tmr"}
 func newServiceLab(t *testing.T) serviceLab {
 	Need(t, "setpriv")
 	l := serviceLab{bin: filepath.Dir(withPlugins(t).Path), cfgtool: BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
-	l.Cluster = New(t, Options{Nodes: 1, Daemon: Daemon{Name: "go", Path: "/usr/bin/setpriv", Args: []string{
+	l.Cluster = New(t, Options{Nodes: 1, TokenMS: -1, Daemon: Daemon{Name: "go", Path: "/usr/bin/setpriv", Args: []string{
 		"--inh-caps=-all", "--bounding-set=-all,+dac_override,+net_admin,+sys_ptrace", l.bin + "/corosync", "-f",
 	}}})
 	l.node = l.Node(1)

@@ -11,7 +11,7 @@ import (
 func TestHarnessFollowsSuccessor(t *testing.T) {
 	t.Parallel()
 	cfgtool := BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
-	c := New(t, Options{Daemon: GoDaemon(t)})
+	c := New(t, Options{TokenMS: -1, Daemon: GoDaemon(t)})
 	n := c.Node(1)
 	for _, args := range [][]string{{"-f"}, {}} {
 		for signal, want := range map[unix.Signal]int{unix.SIGTERM: 0, unix.SIGKILL: -9, unix.SIGABRT: 2} {
