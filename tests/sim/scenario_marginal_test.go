@@ -43,6 +43,7 @@ func TestProbesDoNotExpireReorderedFragments(t *testing.T) {
 	masked(t, 2*time.Minute, fiveMinutes(1, 7, 10_000, fault.Fault{Kind: fault.Jitter, Node: 7, Delay: 300 * time.Millisecond}))
 }
 
+// In a longer run, the C node falls behind by more than Proxmox VE's watchdog allows, as it does among C nodes.
 func TestRetransmissionsLeaveRoomInTheWindow(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {

@@ -33,6 +33,12 @@ func TestOutagesInCloseSuccession(t *testing.T) {
 	}
 }
 
+// The pauses delay the end of each outage until just before the next, and are too short to count as outages themselves.
+func TestDrainedRingEndsAStall(t *testing.T) {
+	t.Parallel()
+	available(t, faults.DrawAny(16111))
+}
+
 // One host fails while another keeps pausing, as a VM does during snapshots.
 func TestShortPausesBesideAFailedHost(t *testing.T) {
 	t.Parallel()

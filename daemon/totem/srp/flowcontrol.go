@@ -44,7 +44,7 @@ func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle
 		// Nobody waits for short rotations, and a small window would spread retransmissions over many holds.
 		rotation, f.pace.quick = 0, 0
 	}
-	f.outage.rotated(rotation)
+	f.outage.rotated(rotation, t)
 	if c.Adapt && rotation > 0 {
 		f.pace.age(rotation, t.FCC == 0 || t.FCC <= uint32(members) && rotation >= slowRotation)
 	}

@@ -68,14 +68,16 @@ const (
 // shortestOutage is an absence of the token that random loss rarely explains.
 const shortestOutage = 500 * time.Millisecond
 
-// rotated takes the time since the last visit, or 0 if that is unknown.
-func (o *outage) rotated(took time.Duration) {
+// rotated takes the time since the last visit, or 0 if that is unknown. A quick rotation without any work ends a stall of
+// whatever cause.
+func (o *outage) rotated(took time.Duration, t *wire.Token) {
+	drained := t.FCC == 0 && t.Backlog == 0 && t.ARU == t.Seq
 	switch {
 	case took >= shortestOutage:
 		*o = outageEnding
 	case took >= leastOverdue:
 		*o = noOutage
-	case took > 0 && *o == outageEnding:
+	case took > 0 && (*o == outageEnding || drained):
 		*o = outageEnded
 	}
 }
