@@ -37,6 +37,13 @@ func (m *Machine) unconfirmedLimit(t *wire.Token) int {
 	return math.MaxInt
 }
 
+// awaitsOwnMessages reports whether new messages must stay in the send queue. With a quorum device, a minority keeps quorum until
+// its next ring has formed, and so commits all that it has sent on this one. A stalled ring must not accumulate such messages.
+func (m *Machine) awaitsOwnMessages() bool {
+	return m.cfg.QuorumDevice && m.short != nil && !m.waitingTransAck && m.detector.Stall(m.now) > 0 &&
+		m.short.outstanding.Overdue(m.order.delivered)
+}
+
 // waiveReceipts releases the messages of earlier rotations in a ring with C nodes, if the fault is another member's. C nodes send
 // no receipts, and the token confirms nothing while one member lags. Such a ring has no sequencer, so all these messages
 // were sent with the token, and the C nodes have delivered them.

@@ -75,7 +75,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if m.order.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
 		allowed = 0
 	}
-	if !mayAssign {
+	if !mayAssign || m.awaitsOwnMessages() {
 		allowed = 0
 	}
 	sent := early + m.sendNew(t, allowed, first)

@@ -1,0 +1,30 @@
+//go:build system
+
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// Tokens get through for many seconds, but messages do not. The side that loses the device's vote must not commit all that its
+// clients have written in that time.
+func TestStalledRingWithADeviceAccumulatesNoWrites(t *testing.T) {
+	t.Parallel()
+	const writesInTwoSeconds = 8
+	splits := 0
+	for n := range uint64(60) {
+		s := fiveMinutes(n, 2, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90})
+		s.Device, s.Token, s.Duration = faults.FFSplit, 3*time.Second, 40*time.Second
+		_, a := available(t, s)
+		if splits += a.score.Resets.Pacemaker.Len(); a.score.Lost+a.score.LastPass > writesInTwoSeconds {
+			t.Errorf("seed %d: %v", n, a.score)
+		}
+	}
+	if splits == 0 {
+		t.Error("no ring has split")
+	}
+}
