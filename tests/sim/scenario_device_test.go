@@ -16,9 +16,13 @@ func TestStalledRingWithADeviceAccumulatesNoWrites(t *testing.T) {
 	t.Parallel()
 	const writesInTwoSeconds = 8
 	splits := 0
-	for n := range uint64(60) {
+	for n := range uint64(120) {
 		s := fiveMinutes(n, 2, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90})
 		s.Device, s.Token, s.Duration = faults.FFSplit, 3*time.Second, 40*time.Second
+		if n%2 == 1 { // the first messages can still be delivered, when the send queue is long
+			s.Traffic, s.Token, s.Faults[0].Direction = faults.Pmxcfs(), time.Second, fault.Outbound
+			s.Faults = append(s.Faults, fault.Fault{Kind: fault.SlowCPU, Node: 2, Down: time.Second / 4, Period: time.Second / 2})
+		}
 		_, a := available(t, s)
 		if splits += a.score.Resets.Pacemaker.Len(); a.score.Lost+a.score.LastPass > writesInTwoSeconds {
 			t.Errorf("seed %d: %v", n, a.score)
