@@ -85,6 +85,7 @@ func newCPG(n *Node) service.Engine {
 	e := cpg.New()
 	e.CRules = n.env.CRules
 	e.AuthorizeMember = n.env.AuthorizeMember
+	e.NeedsDevice = quorumRules{n}.needsDevice
 	n.groups = e
 	return e
 }

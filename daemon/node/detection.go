@@ -18,6 +18,10 @@ func (q quorumRules) Majority(nodes []totem.NodeID) bool {
 	return c.Quorum.Provider == "" && len(c.Nodes) > 0
 }
 
+func (q quorumRules) needsDevice(nodes []totem.NodeID) bool {
+	return q.n.config.Quorum.Device != "" && q.n.votes != nil && !q.n.votes.Majority(nodes)
+}
+
 func (q quorumRules) Yields() bool {
 	if q.n.votes != nil {
 		return q.n.votes.Yields()

@@ -45,6 +45,8 @@ type Engine struct {
 	// AuthorizeMember, optional, decides whether a process may join the group of a service. contested says that a local
 	// member belongs to another user.
 	AuthorizeMember func(service string, uid, pid int, contested bool) cserr.Error `handover:"-"`
+	// NeedsDevice, optional, reports whether the quorum of these nodes depends on the vote of a quorum device.
+	NeedsDevice func(nodes []totem.NodeID) bool `handover:"-"`
 
 	nextHandle  uint64 `handover:"nextHandle"`
 	maps        int    `handover:"maps"` // zero copy maps of all connections
@@ -83,6 +85,7 @@ func (e *Engine) Info() service.Info {
 // Init keeps the API.
 func (e *Engine) Init(api service.API) error {
 	e.api = api
+	api.WatchQuorum(e.quorumPublished)
 	return nil
 }
 

@@ -22,6 +22,7 @@ func (e *Engine) Confchg(c *totem.Configuration) {
 	if c.Type != totem.TransitionalConfiguration {
 		return
 	}
+	e.withholdEvents(c)
 	var event []byte
 	for _, cl := range slices.Backward(e.clients) {
 		if cl.flags&ipcmsg.CPGFlagTellTransitional == 0 || cl.state != joinCompleted && cl.state != leaveStarted {

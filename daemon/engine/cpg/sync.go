@@ -112,6 +112,7 @@ func (e *Engine) SyncAbort() { e.sync.collected, e.sync.gone = nil, nil }
 // ordinary send queue, and so go first.
 func (e *Engine) SyncComplete() {
 	e.sync.running = false
+	e.releaseEvents()
 	for len(e.leaves) > 0 && e.sendLeave(e.leaves[0]) == nil {
 		e.leaves = e.leaves[1:]
 	}
