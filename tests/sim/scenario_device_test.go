@@ -57,3 +57,14 @@ func TestLosingSideLearnsOfTheVoteFirst(t *testing.T) {
 		t.Error("node 2 has never lost the vote")
 	}
 }
+
+func TestDeviceChoosesBetweenTwoStalledNodes(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(12) {
+		s := fiveMinutes(n, 2, 1000, fault.Fault{Kind: fault.Loss, Node: 1 + int(n%2), Percent: float64(80 + n)})
+		s.Device, s.Token, s.Duration, s.Traffic = faults.FFSplit, 3*time.Second, 3*time.Minute, faults.Pmxcfs()
+		if _, a := available(t, s); a.score.Resets.Hosts().Len() != 1 {
+			t.Errorf("seed %d: %v", n, a.score)
+		}
+	}
+}

@@ -74,7 +74,9 @@ func (m *Machine) concede() {
 	}
 }
 
-func (m *Machine) backingOff() bool { return m.now < m.backoff.until && m.members.state == Operational }
+func (m *Machine) backingOff() bool {
+	return m.now < m.backoff.until && m.members.state == Operational || m.detector.Separated()
+}
 
 // silent reports whether multicasts stay on this node. Other nodes would start a merge, and wait for this one.
 func (m *Machine) silent() bool { return m.backingOff() && len(m.members.memb) == 1 }

@@ -23,7 +23,7 @@ func (m *Machine) configureDetector() {
 	m.detector.Configure(detector.Config{
 		Self: c.NodeID, Nodes: c.Nodes, Votes: c.Votes, Off: !c.uses(ruleDetector),
 		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Token: c.Token, Hold: c.Hold,
-		Quorate: quorate, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
+		Quorate: quorate, QuorumDevice: c.QuorumDevice, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
 	})
 }
 

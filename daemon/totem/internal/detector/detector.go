@@ -20,6 +20,8 @@ type Config struct {
 	Token, Hold, Join, SendJoin, Consensus, Merge time.Duration
 	// Quorate reports whether some nodes are the only ones that can have quorum. If it is nil, no node is blamed for a stall.
 	Quorate func(nodes []totem.NodeID) bool
+	// QuorumDevice is set if a device decides an even split.
+	QuorumDevice bool
 	// Echo is set if the transport can probe nodes that do not reply themselves.
 	Echo         bool
 	NoQuarantine bool
