@@ -37,17 +37,11 @@ func (m *Machine) unconfirmedLimit(t *wire.Token) int {
 	return math.MaxInt
 }
 
-// leftoverLimit returns how many new frames a visit may send. With a quorum device, a minority keeps quorum until its next ring
-// has formed, and so commits all that it has sent on this one. During a stall, messages are safer in the send queue.
-func (m *Machine) leftoverLimit() uint32 {
-	switch {
-	case !m.cfg.QuorumDevice || m.short == nil || m.waitingTransAck || m.detector.Stall(m.now) == 0:
-	case m.short.outstanding.Overdue(m.order.delivered):
-		return 0
-	case m.detector.NearlyIsolated():
-		return 1
-	}
-	return math.MaxUint32
+// awaitsOwnMessages reports whether new messages must stay in the send queue. If both sides of a split merge again before a quorum
+// device has voted, each commits all that it has sent on this ring. A stalled ring must not accumulate such messages.
+func (m *Machine) awaitsOwnMessages() bool {
+	return m.cfg.QuorumDevice && m.short != nil && !m.waitingTransAck && m.detector.Stall(m.now) > 0 &&
+		m.short.outstanding.Overdue(m.order.delivered)
 }
 
 // waiveReceipts releases the messages of earlier rotations in a ring with C nodes, if the fault is another member's. C nodes send

@@ -75,10 +75,10 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if m.order.windowFull(t, allowed, window) || m.cfg.buggify("window full") {
 		allowed = 0
 	}
-	if !mayAssign {
+	if !mayAssign || m.awaitsOwnMessages() {
 		allowed = 0
 	}
-	sent := early + m.sendNew(t, min(allowed, m.leftoverLimit()), first)
+	sent := early + m.sendNew(t, allowed, first)
 	m.flow.endVisit(t, served+sent)
 	m.order.updateTokenARU(t, previousARU, m.id)
 	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {

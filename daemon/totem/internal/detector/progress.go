@@ -391,12 +391,6 @@ func (d *Detector) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
 	d.progress.paths.reply(now, from, round, d.cfg.patience())
 }
 
-// NearlyIsolated reports whether every other node has missed at least half of this node's recent probes.
-func (d *Detector) NearlyIsolated() bool {
-	paths := d.progress.paths.all
-	return len(paths) > 0 && !slices.ContainsFunc(paths, func(p *path) bool { return 2*p.misses() < bits.OnesCount64(p.sent|1) })
-}
-
 // Culprit reports whether a quorum finds that a node responds poorly.
 func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.progress.culprits, id) }
 

@@ -12,8 +12,8 @@ import (
 // their stalled ring alive until the watchdogs reset both.
 
 const (
-	// separateAfter is a third of the timeout of Proxmox VE's watchdog.
-	separateAfter = 20 * time.Second
+	// separateAfter is half of the timeout of Proxmox VE's watchdog.
+	separateAfter = 30 * time.Second
 	// failingRounds without a reply show that the fault has not ended.
 	failingRounds = 4
 )
@@ -43,7 +43,7 @@ func (d *Detector) separate(now clock.Instant) []totem.NodeID {
 			d.cfg.Logf("No longer separated from node %d.", p.id)
 			*s = separation{}
 		}
-	case d.Stall(now) >= max(separateAfter, d.cfg.deadline()) && d.NearlyIsolated() && replies(failingRounds) == 0:
+	case d.Stall(now) >= max(separateAfter, d.cfg.deadline()) && 2*p.misses() >= bits.OnesCount64(p.sent|1) && replies(failingRounds) == 0:
 		d.cfg.Logf("Separating from node %d until the link recovers: it loses most packets. The quorum device decides which node continues.", p.id)
 		*s = separation{[]totem.NodeID{p.id}, now}
 		return s.peer
