@@ -64,7 +64,7 @@ func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
 	if m.detector.Isolated() {
 		return from == m.id
 	}
-	if m.backingOff() && !m.members.memb.has(from) {
+	if m.avoids(from) && !m.members.memb.has(from) {
 		return false
 	}
 	m.backoff.contact(from)
@@ -115,7 +115,7 @@ func (m *Machine) scheduleHeartbeat() {
 
 func (m *Machine) heartbeatDue() {
 	m.followClique()
-	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.members.state == Operational && !m.detector.Isolated() && !m.backingOff() {
+	if id := m.detector.Invitation(m.now, m.lastRing()); id != 0 && m.members.state == Operational && !m.detector.Isolated() && !m.avoids(id) {
 		m.members.consider(id)
 		m.enterGather(ReasonMergeOperational)
 		return

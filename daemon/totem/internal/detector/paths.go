@@ -50,6 +50,8 @@ type path struct {
 	unheard []totem.NodeID
 	// heardAt is its last membership frame or heartbeat.
 	heardAt clock.Instant
+	// separatedAt is 0 unless merges with it are refused; see separation.go.
+	separatedAt clock.Instant
 }
 
 func (p *path) misses() int { return bits.OnesCount64(p.missed) }

@@ -52,8 +52,6 @@ type progress struct {
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
-	separation separation
-
 	// The last stall lasted from stallFrom to stallTo.
 	stallFrom, stallTo clock.Instant
 }
@@ -205,7 +203,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
-	failed = append(failed, d.separate(now)...)
+	failed = append(failed, d.separate(now, candidates)...)
 	d.review(now)
 	if d.restrained(now) {
 		return Advice{Probe: p.paths.thin(d.cfg.patience()), Failed: failed}
@@ -245,7 +243,7 @@ func (d *Detector) LastRound() uint8 { return d.progress.paths.round }
 // targets omits the nodes that would not reply even if they were healthy.
 func (d *Detector) targets(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
 	var targets []totem.NodeID
-	for _, id := range slices.Concat(candidates, d.quarantine.onProbation(), d.informants(now), d.progress.separation.peer) {
+	for _, id := range slices.Concat(candidates, d.quarantine.onProbation(), d.informants(now), d.Separated()) {
 		if id != d.cfg.Self && (d.cfg.Echo || d.Replies(id)) {
 			targets = with(targets, id)
 		}

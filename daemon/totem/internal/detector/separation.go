@@ -2,14 +2,15 @@ package detector
 
 import (
 	"math/bits"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-// This file lets a quorum device choose between two nodes whose link is nearly dead. Retransmitted tokens would otherwise keep
-// their stalled ring alive until the watchdogs reset both.
+// This file lets a quorum device choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
+// their stalled ring alive until the watchdogs reset all hosts.
 
 const (
 	// separateAfter is half of the timeout of Proxmox VE's watchdog.
@@ -18,35 +19,68 @@ const (
 	failingRounds = 4
 )
 
-// separation has the peer that this node ignores, and the last sign of its life.
-type separation struct {
-	peer   []totem.NodeID
-	seenAt clock.Instant
+func (p *path) replies(rounds int) int { return bits.OnesCount64(p.answered & latest(rounds)) }
+
+// Separated returns the nodes that must not merge with this one.
+func (d *Detector) Separated() (nodes []totem.NodeID) {
+	for _, p := range d.progress.paths.all {
+		if p.separatedAt != 0 {
+			nodes = append(nodes, p.id)
+		}
+	}
+	return nodes
 }
 
-// Separated reports whether this node stays away from its only peer.
-func (d *Detector) Separated() bool { return len(d.progress.separation.peer) > 0 }
+// SeparatedFromAll reports whether that applies to the only other node.
+func (d *Detector) SeparatedFromAll() bool { return len(d.cfg.Nodes) == 2 && d.Separated() != nil }
 
-// separate returns the peer when a separation begins. Both nodes measure the same round trips, so they reach the same result.
-func (d *Detector) separate(now clock.Instant) []totem.NodeID {
-	s, paths := &d.progress.separation, &d.progress.paths
-	if !d.cfg.QuorumDevice || d.cfg.NoQuarantine || len(d.cfg.Nodes) != 2 || len(paths.all) != 1 {
-		*s = separation{}
+// separate returns the candidates beyond such a link, once their time is up. It refuses merges with them from half of that
+// time on, because another node of this half may end the stall first.
+func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
+	d.reviewSeparation(now)
+	limit := max(separateAfter, d.cfg.deadline())
+	if !d.cfg.QuorumDevice || d.cfg.NoQuarantine || d.Stall(now) < limit/2 {
 		return nil
 	}
-	p := paths.all[0]
-	replies := func(rounds int) int { return bits.OnesCount64(p.answered & latest(rounds)) }
-	switch {
-	case d.Separated():
-		s.seenAt, d.progress.probeUntil = max(s.seenAt, p.repliedAt, p.reportedAt), now.Add(window*d.cfg.interval())
-		if replies(window/2) >= window*3/8 || now.Sub(s.seenAt) > d.cfg.longestProbation() {
-			d.cfg.Logf("No longer separated from node %d.", p.id)
-			*s = separation{}
-		}
-	case d.Stall(now) >= max(separateAfter, d.cfg.deadline()) && 2*p.misses() >= bits.OnesCount64(p.sent|1) && replies(failingRounds) == 0:
-		d.cfg.Logf("Separating from node %d until the link recovers: it loses most packets. The quorum device decides which node continues.", p.id)
-		*s = separation{[]totem.NodeID{p.id}, now}
-		return s.peer
+	failing := false
+	for _, p := range d.otherHalf(candidates) {
+		p.separatedAt, failed = now, append(failed, p.id)
+		failing = failing || p.replies(failingRounds) == 0
 	}
-	return nil
+	if !failing || d.Stall(now) < limit {
+		return nil
+	}
+	d.cfg.Logf("Separating from nodes %v, because the link loses most packets. The quorum device decides which side continues.", failed)
+	return failed
+}
+
+// otherHalf returns the candidates that miss half of their probes, if the rest are healthy and exactly half of the cluster.
+func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []*path) {
+	healthy := 1
+	for _, p := range d.progress.paths.all {
+		switch {
+		case !slices.Contains(candidates, p.id):
+		case 2*p.misses() >= bits.OnesCount64(p.sent|1):
+			lossy = append(lossy, p)
+		case p.misses() < poorMargin:
+			healthy++
+		}
+	}
+	if 2*healthy != len(d.cfg.Nodes) || healthy+len(lossy) != len(candidates) {
+		return nil
+	}
+	return lossy
+}
+
+// reviewSeparation keeps probing each separated node until it responds well, or is down.
+func (d *Detector) reviewSeparation(now clock.Instant) {
+	for _, p := range d.progress.paths.all {
+		switch silence := now.Sub(max(p.separatedAt, p.repliedAt, p.reportedAt)); {
+		case p.separatedAt == 0:
+		case p.replies(window/2) >= window*3/8 || silence > d.cfg.longestProbation() || d.cfg.NoQuarantine:
+			p.separatedAt = 0
+		default:
+			d.progress.probeUntil = now.Add(window * d.cfg.interval())
+		}
+	}
 }
