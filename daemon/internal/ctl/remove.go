@@ -98,7 +98,7 @@ func (s *session) removeNode(ctx context.Context, node confedit.Node, running bo
 }
 
 // deviceReload is the time that corosync-qdevice gets to read a new configuration. A membership change would block its
-// requests to cmap, and then wait in vain for its vote.
+// requests to cmap, and then time out waiting for its vote.
 const deviceReload = 3 * time.Second
 
 // drain takes a member's vote, so that its exit cannot cost quorum, and then retires it.
