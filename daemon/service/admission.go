@@ -13,7 +13,7 @@ const (
 	// INVALID_PARAM or TRY_AGAIN.
 	Invalid
 	Overload
-	// Later: nothing has been done. The request has no answer that could refuse it, so it stays where it is. OnFlow says when
+	// Later: nothing has been done. The client expects no refusal, so the request stays where it is. OnFlow says when
 	// to try again.
 	Later
 	// Denied: refused like Invalid, but with ACCESS, because the client is read-only.
@@ -51,6 +51,9 @@ func (r *Router) Request(s *Loaded, c Conn, req []byte) Verdict {
 	}
 	if !r.quorum.Quorate && !s.AllowInquorate {
 		return r.refuse(c, Overload, silent)
+	}
+	if !f.ReadOnly && r.servesOnlyReads(s) {
+		return Later
 	}
 	if !f.FlowControl {
 		f.Call(c, req)

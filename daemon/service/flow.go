@@ -84,6 +84,7 @@ func (r *Router) Flow(s *Loaded) (word int32, batch int) {
 	case !r.quorum.Quorate && !s.AllowInquorate:
 		return FlowOff, 0
 	case s.ID == Votequorum: // a quorum device that cannot poll loses its votes
+	case r.servesOnlyReads(s):
 	case r.level == LevelCritical, r.syncing:
 		return FlowOffBulk, 0
 	}
@@ -94,4 +95,10 @@ func (r *Router) Flow(s *Loaded) (word int32, batch int) {
 		return FlowOpen, batchGood
 	}
 	return FlowOpen, batchHigh
+}
+
+// servesOnlyReads reports whether a service stays open for reading during the current synchronization. That waits for the vote
+// of corosync-qdevice, which has a single thread and may be reading a new configuration.
+func (r *Router) servesOnlyReads(s *Loaded) bool {
+	return r.syncing && s.ID == CMAP && r.cfg.DB.Has("quorum.device.model")
 }

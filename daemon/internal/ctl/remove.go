@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
@@ -97,13 +96,9 @@ func (s *session) removeNode(ctx context.Context, node confedit.Node, running bo
 	return nil
 }
 
-// deviceReload is the time that corosync-qdevice gets to read a new configuration. A membership change would block its
-// requests to cmap, and then time out waiting for its vote.
-const deviceReload = 3 * time.Second
-
 // drain takes a member's vote, so that its exit cannot cost quorum, and then retires it.
 func (s *session) drain(ctx context.Context, node confedit.Node) error {
-	a, err := s.step(ctx, "begin to remove "+node.String(), func(state *confapi.State) ([]byte, error) {
+	_, err := s.step(ctx, "begin to remove "+node.String(), func(state *confapi.State) ([]byte, error) {
 		if _, listed := nodeWithID(state.Text, node.ID); !listed {
 			return state.Text, nil
 		}
@@ -111,13 +106,6 @@ func (s *session) drain(ctx context.Context, node confedit.Node) error {
 	})
 	if err != nil {
 		return err
-	}
-	if hasDevice(a.text) {
-		select {
-		case <-time.After(deviceReload):
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
 	}
 	return s.retire(ctx, node)
 }
