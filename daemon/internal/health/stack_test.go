@@ -78,6 +78,28 @@ func TestQuorumAdviceFollowsFencing(t *testing.T) {
 	}
 }
 
+func TestDeviceAlgorithmOnProxmox(t *testing.T) {
+	for _, x := range []struct {
+		nodes     int
+		algorithm string
+		proxmox   bool
+		want      string
+	}{
+		{3, "lms", true, `qdevice remove\.]`},
+		{4, "lms", true, "qdevice remove.*ffsplit"},
+		{2, "lms", true, `^\[]`},
+		{4, "ffsplit", true, `^\[]`},
+		{3, "lms", false, `^\[]`},
+	} {
+		cfg := &config.Config{Nodes: make([]config.Node, x.nodes), Quorum: config.Quorum{Provider: config.Votequorum, Device: "net"}}
+		db := icmap.New()
+		_ = db.SetString("quorum.device.net.algorithm", x.algorithm)
+		if got := fmt.Sprint(examineVotes(cfg, db, &stack{proxmox: x.proxmox})); !regexp.MustCompile(x.want).MatchString(got) {
+			t.Errorf("%+v: %s", x, got)
+		}
+	}
+}
+
 func TestWatchdogLimits(t *testing.T) {
 	proxmox, sbd := &stack{proxmox: true}, &stack{sbdTimeout: 15 * time.Second}
 	for i, x := range []struct {

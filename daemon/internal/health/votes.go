@@ -12,7 +12,10 @@ import (
 // examineVotes checks that a split leaves exactly one partition running.
 func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {
 	votes, gap := votesOf(cfg), s.fencingGap(db.Has(ipcmsg.FenceKey))
-	if votes < 2 || cfg.Quorum.Device != "" {
+	if cfg.Quorum.Device != "" {
+		return examineDevice(cfg, db, s)
+	}
+	if votes < 2 {
 		return nil
 	}
 	if options := optionsThatNeedFencing(db, votes); options != "" && gap != "" {
@@ -31,6 +34,19 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 			"After an even split, neither partition is quorate.", advice})
 	}
 	return list
+}
+
+// examineDevice reports a device that can give quorum to one minority after another. pmxcfs needs successive quorums to overlap.
+func examineDevice(cfg *config.Config, db *icmap.Map, s *stack) []finding {
+	if algorithm, _ := db.GetString("quorum.device.net.algorithm"); !s.proxmox || algorithm != "lms" || len(cfg.Nodes) < 3 {
+		return nil
+	}
+	advice := "While all nodes are up, run pvecm qdevice remove."
+	if len(cfg.Nodes)%2 == 0 {
+		advice += " Then run pvecm qdevice setup, which selects ffsplit."
+	}
+	return []finding{{"unsafe-quorum", "the quorum device uses the lms algorithm on Proxmox VE",
+		"Its vote can move between partitions that share no node. One of them then loses its changes to /etc/pve.", advice}}
 }
 
 // hasTieBreaker prefers the running daemon's setting, because a reload does not change it.
