@@ -18,6 +18,10 @@ func (q quorumRules) Majority(nodes []totem.NodeID) bool {
 	return c.Quorum.Provider == "" && len(c.Nodes) > 0
 }
 
+func (q quorumRules) MayWin(nodes []totem.NodeID) bool {
+	return q.n.votes != nil && q.n.votes.MayWin(nodes)
+}
+
 func (q quorumRules) needsDevice(nodes []totem.NodeID) bool {
 	return q.n.config.Quorum.Device != "" && q.n.votes != nil && !q.n.votes.Majority(nodes)
 }

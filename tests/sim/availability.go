@@ -30,7 +30,7 @@ func scenarioPlan(s faults.Scenario) Plan {
 	return Plan{
 		Seed: s.Seed, Lasting: true, Nodes: s.Nodes, Transport: s.Transport, CRules: s.CNodes, ColdStart: true,
 		TokenMs: []int{int(s.TokenTimeout().Milliseconds())}, Calm: simnet.Conditions{Delay: delay, Jitter: delay / 4},
-		SpyEvery: 2 * time.Second, Story: []Fault{}, Votes: s.Votes, DeviceVotes: s.DeviceVotes(),
+		SpyEvery: 2 * time.Second, Story: []Fault{}, Votes: s.Votes, DeviceVotes: s.DeviceVotes(), AutoTieBreaker: s.TieBreaker,
 	}
 }
 

@@ -57,36 +57,3 @@ func TestLosingSideLearnsOfTheVoteFirst(t *testing.T) {
 		t.Error("node 2 has never lost the vote")
 	}
 }
-
-func TestDeviceChoosesBetweenTwoStalledNodes(t *testing.T) {
-	t.Parallel()
-	for n := range uint64(12) {
-		s := fiveMinutes(n, 2, 1000, fault.Fault{Kind: fault.Loss, Node: 1 + int(n%2), Percent: float64(80 + n)})
-		s.Device, s.Token, s.Duration, s.Traffic = faults.FFSplit, 3*time.Second, 3*time.Minute, faults.Pmxcfs()
-		if _, a := available(t, s); a.score.Resets.Hosts().Len() != 1 {
-			t.Errorf("seed %d: %v", n, a.score)
-		}
-	}
-}
-
-// The contract knows no lossy link between sites, and would take all four nodes for healthy. So this test uses the score.
-func TestDeviceChoosesBetweenTwoStalledHalves(t *testing.T) {
-	t.Parallel()
-	for n := range uint64(6) {
-		loss := float64(80 + 2*n)
-		s := fiveMinutes(n, 4, 1000, fault.Fault{Kind: fault.Loss, Groups: [][]int{{1, 2}, {3, 4}}, Percent: loss})
-		if n%2 == 1 {
-			s.Faults = []fault.Fault{{Kind: fault.Loss, Node: 3, Percent: loss}, {Kind: fault.Isolate, Node: 4}}
-		}
-		s.Device, s.Token, s.Duration, s.Traffic = faults.FFSplit, 3*time.Second, 150*time.Second, faults.Pmxcfs()
-		r, a := runScenario(s, Options{LogLevel: -1})
-		if a.score.Resets.Hosts() != clients.SetOf(3, 4) || a.score.Owners != 0 || a.score.Lost > 0 {
-			t.Errorf("seed %d: %v", n, a.score)
-		}
-		for _, v := range r.Violations {
-			if n%2 == 1 || !slices.Contains([]string{"healthy-evicted", "missing-eviction", "long-stall"}, v.Property) {
-				t.Errorf("seed %d: %v", n, v)
-			}
-		}
-	}
-}

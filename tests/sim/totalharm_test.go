@@ -21,6 +21,14 @@ func (h *totalHarm) add(s clients.Score) {
 	h.reset += s.Resets.Hosts().Len()
 }
 
+func (h *totalHarm) compare(t *testing.T, upstream totalHarm) {
+	t.Helper()
+	t.Logf("ours %+v, upstream's rules %+v", *h, upstream)
+	if h.lost > upstream.lost || h.lost+h.lastPass > upstream.lost+upstream.lastPass || h.owners > upstream.owners {
+		t.Fail()
+	}
+}
+
 // The totals include all that the contract exempts: C nodes, clones, and messages that were sent with the token.
 func TestTotalHarm(t *testing.T) {
 	harness.Require(t, harness.Long)
@@ -37,8 +45,5 @@ func TestTotalHarm(t *testing.T) {
 		ours.add(a.score)
 	}
 	wg.Wait()
-	t.Logf("ours %+v, upstream's rules %+v", ours, upstream)
-	if ours.lost > upstream.lost || ours.lost+ours.lastPass > upstream.lost+upstream.lastPass || ours.owners > upstream.owners {
-		t.Fail()
-	}
+	ours.compare(t, upstream)
 }

@@ -38,3 +38,18 @@ func TestMajorityAndYields(t *testing.T) {
 		}
 	}
 }
+
+func TestOneOfTwoMayWin(t *testing.T) {
+	for name, row := range map[string]struct{ voting, twoNode, want bool }{
+		"the device votes":   {voting: true, want: true},
+		"its server is down": {},
+		"both keep quorum":   {twoNode: true},
+	} {
+		us := &node{id: 1, votes: 1, expected: 3, state: stateMember}
+		us.set(ipcmsg.VotequorumNodeQdeviceCastVote, row.voting)
+		e := &Engine{us: us, nodes: []*node{us}, qdevice: &node{votes: 1}, quorum: 2, twoNode: row.twoNode}
+		if got := e.MayWin([]totem.NodeID{1}); got != row.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}

@@ -16,14 +16,17 @@ import (
 
 func (m *Machine) configureDetector() {
 	c := &m.cfg
-	var quorate func([]totem.NodeID) bool
+	var quorate, mayWin func([]totem.NodeID) bool
 	if c.Quorum != nil {
 		quorate = c.Quorum.Majority
+	}
+	if q, ok := c.Quorum.(tieBreaker); ok {
+		mayWin = q.MayWin
 	}
 	m.detector.Configure(detector.Config{
 		Self: c.NodeID, Nodes: c.Nodes, Votes: c.Votes, Off: !c.uses(ruleDetector),
 		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Token: c.Token, Hold: c.Hold,
-		Quorate: quorate, QuorumDevice: c.QuorumDevice, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
+		Quorate: quorate, MayWin: mayWin, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
 	})
 }
 

@@ -18,6 +18,12 @@ type Quorum interface {
 	Yields() bool
 }
 
+// tieBreaker is a Quorum that can decide an even split.
+type tieBreaker interface {
+	// MayWin reports whether these nodes could be the only side that keeps quorum.
+	MayWin(nodes []totem.NodeID) bool
+}
+
 // largeProbe nearly fills a datagram.
 const largeProbe = 1300
 

@@ -37,11 +37,12 @@ func (m *Machine) unconfirmedLimit(t *wire.Token) int {
 	return math.MaxInt
 }
 
-// awaitsOwnMessages reports whether new messages must stay in the send queue. If both sides of a split merge again before a quorum
-// device has voted, each commits all that it has sent on this ring. A stalled ring must not accumulate such messages.
+// awaitsOwnMessages reports whether new messages must stay in the send queue. If both sides of a split merge again before one has
+// lost quorum, each commits all that it has sent on this ring. That happens while a quorum device has yet to vote, and if the only
+// peer is a C node. Such a ring must not accumulate messages during a stall.
 func (m *Machine) awaitsOwnMessages() bool {
-	return m.cfg.QuorumDevice && m.short != nil && !m.waitingTransAck && m.detector.Stall(m.now) > 0 &&
-		m.short.outstanding.Overdue(m.order.delivered)
+	return m.short != nil && !m.waitingTransAck && m.detector.Stall(m.now) > 0 && m.short.outstanding.Overdue(m.order.delivered) &&
+		(m.cfg.QuorumDevice || len(m.members.memb) == 2 && m.members.mixed(m.id, m.detector.Replies))
 }
 
 // waiveReceipts releases the messages of earlier rotations in a ring with C nodes, if the fault is another member's. C nodes send

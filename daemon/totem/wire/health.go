@@ -32,9 +32,10 @@ type HealthFlags uint8
 
 // The flags.
 const (
-	HealthReply    HealthFlags = 1 << iota // it is a reply
-	HealthExcluded                         // the receiver is in quarantine
-	HealthIsolated                         // the sender has withdrawn into a ring of its own
+	HealthReply     HealthFlags = 1 << iota // it is a reply
+	HealthExcluded                          // the receiver is in quarantine
+	HealthIsolated                          // the sender has withdrawn into a ring of its own
+	HealthSeparates                         // the sender takes part in a separation of two halves
 )
 
 // Has reports whether a flag is set.

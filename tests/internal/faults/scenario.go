@@ -24,6 +24,7 @@ type Scenario struct {
 	Repeats        int
 	Votes          []int  // by node ID - 1; nil is one each
 	Device         string // the algorithm of the quorum device, if there is one
+	TieBreaker     bool   // quorum.auto_tie_breaker
 	// Pinned says that a clone with a member's address cannot take that member's place.
 	Pinned bool
 	Writer int // the node, if any, that writes in a closed loop when the faults start; see [WriterLead]
@@ -69,6 +70,9 @@ func (s Scenario) String() string {
 	}
 	if s.Votes != nil {
 		details += fmt.Sprint(", votes ", s.Votes)
+	}
+	if s.TieBreaker {
+		details += ", auto_tie_breaker"
 	}
 	if s.Device != "" {
 		details += ", quorum device with " + s.Device

@@ -23,6 +23,9 @@ func (c *Cluster) conf() string {
 		opt.QuorumText = fmt.Sprintf("device {\nmodel: net\nvotes: %d\nnet {\ntls: off\nhost: %s\nalgorithm: %s\n}\n}\n",
 			s.DeviceVotes(), c.qnetd().IP(deviceLink), s.Device)
 	}
+	if s.TieBreaker {
+		opt.QuorumText = "auto_tie_breaker: 1\n"
+	}
 	text := opt.Conf()
 	for i, votes := range s.Votes {
 		line := fmt.Sprintf("nodeid: %d\n", i+1)

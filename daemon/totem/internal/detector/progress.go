@@ -354,6 +354,9 @@ func (d *Detector) Stall(now clock.Instant) time.Duration {
 func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.Health {
 	h := wire.Health{Round: round, Uptime: now.Sub(d.quarantine.started), Poor: d.progress.paths.poor, Quarantined: d.quarantine.onProbation()}
 	h.Stall = d.Stall(now)
+	if d.cfg.separates() {
+		h.Flags |= wire.HealthSeparates
+	}
 	if d.Quarantined(now, to) {
 		h.Flags |= wire.HealthExcluded
 	}

@@ -7,9 +7,10 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// This file lets a quorum device choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
+// This file lets the quorum rules choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
 // their stalled ring alive until the watchdogs reset all hosts.
 
 const (
@@ -18,6 +19,8 @@ const (
 	// failingRounds without a reply show that the fault has not ended.
 	failingRounds = 4
 )
+
+func (c *Config) separates() bool { return c.MayWin != nil && !c.NoQuarantine }
 
 func (p *path) replies(rounds int) int { return bits.OnesCount64(p.answered & latest(rounds)) }
 
@@ -39,34 +42,39 @@ func (d *Detector) SeparatedFromAll() bool { return len(d.cfg.Nodes) == 2 && d.S
 func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
 	d.reviewSeparation(now)
 	limit := max(separateAfter, d.cfg.deadline())
-	if !d.cfg.QuorumDevice || d.cfg.NoQuarantine || d.Stall(now) < limit/2 {
+	if !d.cfg.separates() || d.Stall(now) < limit/2 {
 		return nil
 	}
 	failing := false
-	for _, p := range d.otherHalf(candidates) {
-		p.separatedAt, failed = now, append(failed, p.id)
+	failed = d.otherHalf(candidates)
+	for _, id := range failed {
+		p := d.progress.paths.find(id)
+		p.separatedAt = now
 		failing = failing || p.replies(failingRounds) == 0
 	}
 	if !failing || d.Stall(now) < limit {
 		return nil
 	}
-	d.cfg.Logf("Separating from nodes %v, because the link loses most packets. The quorum device decides which side continues.", failed)
+	d.cfg.Logf("Separating from nodes %v, because the link loses most packets. Only the side with quorum continues.", failed)
 	return failed
 }
 
-// otherHalf returns the candidates that miss half of their probes, if the rest are healthy and exactly half of the cluster.
-func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []*path) {
-	healthy := 1
+// otherHalf returns the candidates that miss half of their probes, if the rest are healthy and exactly half of the cluster,
+// and one side would keep quorum.
+func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []totem.NodeID) {
+	healthy := []totem.NodeID{d.cfg.Self}
 	for _, p := range d.progress.paths.all {
 		switch {
 		case !slices.Contains(candidates, p.id):
+		case !p.report.Flags.Has(wire.HealthSeparates):
+			return nil // it would keep quorum, and commit what it has sent during the stall
 		case 2*p.misses() >= bits.OnesCount64(p.sent|1):
-			lossy = append(lossy, p)
+			lossy = append(lossy, p.id)
 		case p.misses() < poorMargin:
-			healthy++
+			healthy = append(healthy, p.id)
 		}
 	}
-	if 2*healthy != len(d.cfg.Nodes) || healthy+len(lossy) != len(candidates) {
+	if 2*len(healthy) != len(d.cfg.Nodes) || len(healthy)+len(lossy) != len(candidates) || !d.cfg.MayWin(healthy) && !d.cfg.MayWin(lossy) {
 		return nil
 	}
 	return lossy
