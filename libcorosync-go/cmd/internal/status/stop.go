@@ -57,6 +57,7 @@ func (c *Cluster) okToStop(nodes []uint32) *StopVerdict {
 		c.predictQuorum(v, stay)
 		c.predictPaths(v, stay)
 		c.predictServices(v, stay)
+		c.predictPmxcfs(v, stay)
 	}
 	v.OK = len(v.Reasons) == 0
 	return v
