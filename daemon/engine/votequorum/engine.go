@@ -141,6 +141,8 @@ type Engine struct {
 	waitForPoll  bool `handover:"waitForPoll"`
 
 	regainAt clock.Instant `handover:"-"` // see leftoverTime
+	// pollUnannounced is set while the other members have an outdated vote of this node's quorum device.
+	pollUnannounced bool `handover:"-"`
 
 	extra extraInfo `handover:"extra"` // see extra.go
 	// KnowsExtraInfo, optional, tells whether the library of a client process knows events of extra information: later, and

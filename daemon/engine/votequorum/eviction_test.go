@@ -6,6 +6,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // Node 1 gets a transitional configuration after a ring of all nodes.
@@ -79,4 +80,27 @@ func TestDeviceVotesWithoutDelivery(t *testing.T) {
 		}
 	})
 	c.Run()
+}
+
+// A message that waits through a membership change arrives after those of the synchronization.
+func TestPollCorrectsAnOutdatedMessage(t *testing.T) {
+	for _, vote := range []bool{true, false} {
+		c := newCluster(t, 2, net)
+		c.Form(1, 2)
+		conn, e := c.connect(1), c.engines[1]
+		c.check("register", c.register(conn, "dev"), cserr.OK)
+		poll := func(vote bool) {
+			c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK)
+			c.Run()
+		}
+		poll(!vote)
+		outdated := *e.us
+		poll(vote)
+		e.sendNodeInfo(&outdated)
+		c.Run()
+		poll(vote)
+		if seen := c.engines[2].find(1).has(ipcmsg.VotequorumNodeQdeviceCastVote); seen != vote || e.pollUnannounced {
+			t.Errorf("the vote is %t, and the peer has %t", vote, seen)
+		}
+	}
 }

@@ -55,6 +55,7 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 	if n == e.us && !e.CRules {
 		// This message may have waited through a membership change, and would restore a vote that the device has withdrawn.
 		const polled = ipcmsg.VotequorumNodeQdeviceAlive | ipcmsg.VotequorumNodeQdeviceCastVote
+		e.pollUnannounced = m.Flags&polled != n.flags&polled
 		m.Flags = m.Flags&^polled | n.flags&polled
 	}
 	n.flags, n.votes, n.state = m.Flags, m.Votes, stateMember

@@ -290,6 +290,9 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	old := e.us.flags
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive, true)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, m.CastVote)
+	if e.us.flags == old && e.pollUnannounced {
+		e.sendNodeInfo(e.us)
+	}
 	if e.us.flags != old && !e.sendNodeInfo(e.us) && m.CastVote {
 		e.us.flags = old // quorum follows the message, so the next poll must send it
 		return cserr.TryAgain
