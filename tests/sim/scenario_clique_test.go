@@ -74,3 +74,16 @@ func TestCliqueKeepsTheVotes(t *testing.T) {
 		}
 	}
 }
+
+// Each recovery fills the queue of node 1, which then receives no heartbeats for a moment. Its votes would let it continue alone.
+func TestSlowRecoveryIsNoPartialPartition(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(12) {
+		s := fiveMinutes(n, 3, 200, fault.Fault{Kind: fault.Narrow, Node: 1, BitsPerSecond: 256_000, Delay: time.Second})
+		s.Token, s.Duration, s.Traffic, s.Votes = time.Second, 40*time.Second, faults.Pmxcfs(), []int{3, 1, 1}
+		s.CNodes = [][]int{nil, {2}, {3}}[n%3]
+		if _, a := available(t, s); a.score.Lost+a.score.LastPass > 0 || a.score.Resets.Hosts().Len() > 0 {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}

@@ -39,7 +39,10 @@ func (m *Machine) lastRing() detector.Ring {
 	if m.recovery.oldSaved {
 		ring.ID = m.recovery.oldRing
 	}
-	if m.now.Sub(m.forecast.lostSince) < min(cmp.Or(m.detector.Terms().Applied, m.cfg.Consensus), m.cfg.Consensus) {
+	// A recovery shows that the commit token has reached all members, so it restarts the timeout. Its burst of messages can delay
+	// heartbeats on a narrow link, which looks like a partial partition.
+	timeout := min(cmp.Or(m.detector.Terms().Applied, m.cfg.Consensus), m.cfg.Consensus)
+	if m.members.state == Recovery || m.forecast.brokenFor(m.now) < timeout {
 		ring.Protected = m.members.memb
 	}
 	return ring

@@ -31,6 +31,7 @@ func (m *Machine) enterGather(why Reason) {
 		}
 		m.log.Debugf("Restoring instance->my_aru %v my high seq received %v", m.recovery.oldARU, m.recovery.oldHigh)
 		m.order.rewind(m.recovery.oldARU, m.recovery.oldHigh)
+		m.forecast.recoveryLostAt = m.now
 	}
 	if m.members.state != Gather {
 		m.forecast.gathering(m.now, m.members.state == Operational, m.cfg.Token)
@@ -253,7 +254,7 @@ func (m *Machine) consensusExpired() {
 	alive := func(id totem.NodeID) bool {
 		return !m.members.failed.has(id) && !m.members.consensus.has(id) && m.detector.Alive(m.now, id)
 	}
-	if slices.ContainsFunc(m.members.memb, alive) && m.now.Sub(m.forecast.lostSince) < m.cfg.Consensus+2*m.cfg.Merge {
+	if slices.ContainsFunc(m.members.memb, alive) && m.forecast.brokenFor(m.now) < m.cfg.Consensus+2*m.cfg.Merge {
 		m.start(timerConsensus, m.cfg.Join)
 		return
 	}

@@ -44,6 +44,8 @@ type forecast struct {
 	remaining nodeSet `handover:"remaining"`
 	scratch   nodeSet `handover:"-"`
 
+	recoveryLostAt clock.Instant `handover:"-"`
+
 	// See absence.go.
 	lastInput clock.Instant                 `handover:"-"`
 	paused    bool                          `handover:"-"`
@@ -66,6 +68,11 @@ func (f *forecast) gathering(now clock.Instant, first bool, token time.Duration)
 	if first || now.Sub(f.heardSince) >= token {
 		f.heard, f.heardSince = f.heard[:0], now
 	}
+}
+
+// brokenFor returns the time since a ring or a recovery was last given up.
+func (f *forecast) brokenFor(now clock.Instant) time.Duration {
+	return now.Sub(max(f.lostSince, f.recoveryLostAt))
 }
 
 func (f *forecast) committed(ring totem.RingID) {
