@@ -87,3 +87,16 @@ func TestSlowRecoveryIsNoPartialPartition(t *testing.T) {
 		}
 	}
 }
+
+// The commit token ends at a corosync-go node, whose successor then declares it failed. The C nodes before it are still in COMMIT.
+func TestBrokenPathToACNodeEvictsOneNode(t *testing.T) {
+	t.Parallel()
+	for n := range 24 {
+		nodes, from := 5+n%3, 2+n%2
+		s := fiveMinutes(uint64(n), nodes, 200, fault.Fault{Kind: fault.Cut, Node: from, Peer: from + 1})
+		s.Duration, s.CNodes = 20*time.Second, slices.Delete([]int{1, 2, 3, 4, 5, 6, 7}[:nodes], from-1, from)
+		if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(from) {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}

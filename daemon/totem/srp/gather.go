@@ -168,6 +168,10 @@ func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
 	if !m.members.heeds(&m.cfg, p, j.RingSeq) {
 		return
 	}
+	// C nodes in COMMIT ignore this accusation. They would adopt the reply, which declares its supporters failed, and split the ring.
+	if later(m.members.ring.Seq, j.RingSeq) && m.members.state == Commit && p.failed.has(m.id) && m.members.mixed(m.id, m.detector.Replies) {
+		return
+	}
 	if j.IsLeave() {
 		m.log.Debugf("Received LEAVE message from %d", j.Leaver())
 		m.members.noteLeave(j.Leaver())
