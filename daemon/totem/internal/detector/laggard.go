@@ -6,7 +6,8 @@ import (
 )
 
 // WatchLaggard takes the member that has received least. It reports whether that one loses probes, while a quorum that
-// includes a node without the extensions answers all of them promptly. The probes continue for as long as that holds.
+// includes a node without the extensions has answered a whole window of them promptly. Fewer can pass this node's own lossy link
+// by chance. The probes continue for as long as that holds.
 func (d *Detector) WatchLaggard(now clock.Instant, id totem.NodeID) bool {
 	p := &d.progress
 	if laggard := p.paths.find(id); laggard == nil || laggard.missed == 0 {
@@ -14,7 +15,7 @@ func (d *Detector) WatchLaggard(now clock.Instant, id totem.NodeID) bool {
 	}
 	var prompt []totem.NodeID
 	for _, path := range p.paths.all {
-		if path.answered>>d.cfg.patience() != 0 && path.missed|path.queued == 0 && d.terms.of(path.id) != nil {
+		if path.answered>>(window-1) != 0 && path.missed|path.queued == 0 && d.terms.of(path.id) != nil {
 			prompt = append(prompt, path.id)
 		}
 	}
