@@ -31,7 +31,7 @@ func (m *Machine) enterGather(why Reason) {
 		}
 		m.log.Debugf("Restoring instance->my_aru %v my high seq received %v", m.recovery.oldARU, m.recovery.oldHigh)
 		m.order.rewind(m.recovery.oldARU, m.recovery.oldHigh)
-		m.forecast.recoveryLostAt = m.now
+		m.forecast.recoveryLost(m.now)
 	}
 	if m.members.state != Gather {
 		m.forecast.gathering(m.now, m.members.state == Operational, m.cfg.Token)

@@ -70,6 +70,8 @@ func (f *forecast) gathering(now clock.Instant, first bool, token time.Duration)
 	}
 }
 
+func (f *forecast) recoveryLost(now clock.Instant) { f.recoveryLostAt = now }
+
 // brokenFor returns the time since a ring or a recovery was last given up.
 func (f *forecast) brokenFor(now clock.Instant) time.Duration {
 	return now.Sub(max(f.lostSince, f.recoveryLostAt))
