@@ -52,6 +52,9 @@ func (s *membership) mixed(self totem.NodeID, extended func(totem.NodeID) bool) 
 	return slices.ContainsFunc(s.proc, upstream) || slices.ContainsFunc(s.memb, upstream)
 }
 
+// besideC reports whether a member or candidate is not known to have the extensions.
+func (m *Machine) besideC() bool { return m.members.mixed(m.id, m.detector.Replies) }
+
 // evictedFor returns the time since its first call after the last ring.
 func (b *backoff) evictedFor(now clock.Instant) time.Duration {
 	b.evictedAt = cmp.Or(b.evictedAt, now)
@@ -62,7 +65,7 @@ func (b *backoff) evictedFor(now clock.Instant) time.Duration {
 // keep agreeing with it without ever committing, so that the consensus timeout does not end the attempt.
 func (m *Machine) concede() {
 	if m.members.state != Gather || !m.forecast.company && !m.members.failedToRecv ||
-		m.cfg.Quorum == nil || !m.members.mixed(m.id, m.detector.Replies) {
+		m.cfg.Quorum == nil || !m.besideC() {
 		return
 	}
 	var gone, others nodeSet

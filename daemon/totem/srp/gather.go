@@ -245,7 +245,7 @@ func (m *Machine) formRing() {
 	}
 	if ring, members := m.members.conclude(m.id); members != nil {
 		m.log.Debugf("Creating commit token because I am the rep.")
-		ring.Seq = m.cfg.distinctRingSeq(ring.Seq, members, m.members.memb, m.members.mixed(m.id, m.detector.Replies))
+		ring.Seq = m.cfg.distinctRingSeq(ring.Seq, members, m.members.memb, m.besideC())
 		m.recovery.createCommit(ring, members)
 		m.enterCommit()
 	}

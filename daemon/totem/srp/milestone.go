@@ -101,7 +101,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 // for something other than the ring.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
 	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
-	m.flow.confirm(m.Safe(), t.ARUAddr != 0 && m.cfg.usesSlices() && m.members.mixed(m.id, m.detector.Replies))
+	m.flow.confirm(m.Safe(), t.ARUAddr != 0 && m.cfg.usesSlices() && m.besideC())
 	var progress, recovered bool
 	if !m.waitingTransAck {
 		progress, recovered = m.flow.progressed(&m.cfg, t, m.order.delivered, sent, m.backlog())

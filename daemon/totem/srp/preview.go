@@ -13,7 +13,7 @@ func (m *Machine) Preview(show func(from totem.NodeID, frame []byte, foreign boo
 		return
 	}
 	s := seq.Max(m.short.previewed, m.order.delivered)
-	if m.short.previewed = m.order.aru; s == m.order.aru || m.short.capable || !m.members.mixed(m.id, m.detector.Replies) {
+	if m.short.previewed = m.order.aru; s == m.order.aru || m.short.capable || !m.besideC() {
 		return
 	}
 	for s = s.Next(); s.LTE(m.order.aru); s = s.Next() {

@@ -108,7 +108,7 @@ func (m *Machine) followIsolation() {
 // yieldsTo reports whether this node must withdraw instead of declaring a member failed. Nodes without the extensions lack
 // failAccuser, so they would give up the healthier of the two, or both.
 func (m *Machine) yieldsTo(id totem.NodeID) bool {
-	return m.members.memb.has(id) && m.detector.Outranked(m.now, id) && m.members.mixed(m.id, m.detector.Replies)
+	return m.members.memb.has(id) && m.detector.Outranked(m.now, id) && m.besideC()
 }
 
 // withdraw gives up quorum and starts a ring alone. It returns false if no other node was a candidate.

@@ -42,7 +42,7 @@ func (m *Machine) unconfirmedLimit(t *wire.Token) int {
 // peer is a C node. Such a ring must not accumulate messages during a stall.
 func (m *Machine) awaitsOwnMessages() bool {
 	return m.short != nil && !m.waitingTransAck && m.detector.Stall(m.now) > 0 && m.short.outstanding.Overdue(m.order.delivered) &&
-		(m.cfg.QuorumDevice || len(m.members.memb) == 2 && m.members.mixed(m.id, m.detector.Replies))
+		(m.cfg.QuorumDevice || len(m.members.memb) == 2 && m.besideC())
 }
 
 // waiveReceipts releases the messages of earlier rotations in a ring with C nodes, if the fault is another member's. C nodes send
