@@ -67,3 +67,22 @@ func TestLossySenderWaivesNoReceipts(t *testing.T) {
 		}
 	}
 }
+
+// compareTimings runs a scenario with several timings, and compares the totals with those of upstream's rules.
+func compareTimings(t *testing.T, s faults.Scenario, timings uint64) {
+	t.Helper()
+	var ours, upstream totalHarm
+	for s.Seed = range timings {
+		_, a := runScenario(s, Options{LogLevel: -1})
+		ours.add(a.score)
+		upstream.add(upstreamScore(s))
+	}
+	ours.compare(t, upstream)
+}
+
+func TestMinorityDoesNotEvictItsAccuser(t *testing.T) {
+	t.Parallel()
+	s := mixedRing(0, 5, []int{1, 3, 4}, faults.Steady(60_000), fault.Fault{Kind: fault.Loss, Node: 4, Percent: 90, Direction: fault.Inbound})
+	s.Votes, s.Token = []int{1, 1, 1, 5, 1}, 3*time.Second
+	compareTimings(t, s, 10)
+}

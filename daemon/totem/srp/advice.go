@@ -55,10 +55,15 @@ func (s *membership) recall(now clock.Instant, ids []totem.NodeID) bool {
 }
 
 // failAccuser declares the sender of a proposal failed, and returns true, if it accuses a node that responds better. One of
-// the two has to go. A node that returns from an outage accuses all those whose JOINs it has missed.
-func (s *membership) failAccuser(p *proposal, h health) bool {
+// the two has to go. A node that returns from an outage accuses all those whose JOINs it has missed. As with any eviction,
+// a majority must remain.
+func (s *membership) failAccuser(p *proposal, h health, majority func([]totem.NodeID) bool) bool {
 	healthier := func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) && h.Healthier(id, p.from) }
 	if !s.memb.has(p.from) || !slices.ContainsFunc(p.failed, healthier) {
+		return false
+	}
+	var rest nodeSet
+	if rest.setMinus(s.candidates(), nodeSet{p.from}); !majority(rest) {
 		return false
 	}
 	s.fail(p.from)

@@ -223,7 +223,7 @@ func (m *Machine) adopt(p *proposal) bool {
 	if p.failed.has(m.id) && m.yieldsTo(p.from) {
 		return m.members.withdraw(m.id)
 	}
-	if m.members.failAccuser(p, &m.detector) {
+	if m.members.failAccuser(p, &m.detector, m.majority) {
 		return true
 	}
 	for _, id := range p.proc {

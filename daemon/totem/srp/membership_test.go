@@ -97,8 +97,11 @@ func (p poorNode) Healthier(a, b totem.NodeID) bool { return !p.Culprit(a) && p.
 
 func TestMembershipPrefersHealthyNodes(t *testing.T) {
 	s := gatheringOf(1, 2, 3)
-	expect(t, "healthy accuser", s.failAccuser(&proposal{from: 2, failed: nodeSet{3}}, poorNode(3)), false)
-	expect(t, "poor accuser", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3)), true)
+	anyTwo := func(ids []totem.NodeID) bool { return len(ids) >= 2 }
+	withThird := func(ids []totem.NodeID) bool { return nodeSet(ids).has(3) }
+	expect(t, "healthy accuser", s.failAccuser(&proposal{from: 2, failed: nodeSet{3}}, poorNode(3), anyTwo), false)
+	expect(t, "accuser with most votes", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3), withThird), false)
+	expect(t, "poor accuser", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3), anyTwo), true)
 	expectList(t, "failed after the accusations", s.failed, 3)
 
 	s = gatheringOf(1, 2, 3)
