@@ -165,11 +165,7 @@ func (m *Machine) receiveJoin(frame []byte) {
 
 // weighJoin does what a JOIN asks for in each state.
 func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
-	if !m.members.heeds(&m.cfg, p, j.RingSeq) {
-		return
-	}
-	// C nodes in COMMIT ignore this accusation. They would adopt the reply, which declares its supporters failed, and split the ring.
-	if later(m.members.ring.Seq, j.RingSeq) && m.members.state == Commit && p.failed.has(m.id) && m.members.mixed(m.id, m.detector.Replies) {
+	if !m.members.heeds(&m.cfg, p, j.RingSeq, m.detector.Replies) {
 		return
 	}
 	if j.IsLeave() {

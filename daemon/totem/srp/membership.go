@@ -127,7 +127,7 @@ func (s *membership) noteRingSeq(n uint64) {
 func (s *membership) noteLeave(id totem.NodeID) { s.leavers.add(id) }
 
 // heeds reports whether a JOIN counts in the current state. Outside GATHER, one that does ends that state.
-func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64) bool {
+func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64, extended func(totem.NodeID) bool) bool {
 	older := later(s.ring.Seq, ringSeq)
 	switch s.state {
 	case Operational:
@@ -135,7 +135,8 @@ func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64) bool {
 		// left to the token: acting on it, two partitions could chase each other forever.
 		return !p.failed.has(c.NodeID) && (!older || !s.memb.has(p.from))
 	case Commit, Recovery:
-		declines := s.state == Commit && c.uses(ruleAbandonDeclinedCommit) && s.isNews(c.NodeID, p)
+		declines := s.state == Commit && c.uses(ruleAbandonDeclinedCommit) && s.isNews(c.NodeID, p) &&
+			(s.failed.hasAll(p.failed) || !s.mixed(c.NodeID, extended))
 		return s.newMemb.has(p.from) && (!older || declines)
 	}
 	return true

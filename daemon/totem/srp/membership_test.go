@@ -66,12 +66,20 @@ func TestMembershipHeedsJoins(t *testing.T) {
 	} {
 		var got []State
 		for s := membershipOf(1, 2); s.state <= Recovery; s.state++ {
-			if s.heeds(&cfg, &c.p, c.ringSeq) {
+			if s.heeds(&cfg, &c.p, c.ringSeq, func(totem.NodeID) bool { return true }) {
 				got = append(got, s.state)
 			}
 		}
 		expectList(t, name, got, c.want...)
 	}
+}
+
+func TestMembershipIgnoresFailuresInCommitBesideC(t *testing.T) {
+	cfg, s := testConfig(1), membershipOf(1, 2)
+	s.state = Commit
+	none := func(totem.NodeID) bool { return false }
+	expect(t, "further node", s.heeds(&cfg, &proposal{from: 2, proc: nodeSet{9}}, 3, none), true)
+	expect(t, "further failure", s.heeds(&cfg, &proposal{from: 2, failed: nodeSet{9}}, 3, none), false)
 }
 
 func TestMembershipIgnoresRejectionForOneJoinInterval(t *testing.T) {

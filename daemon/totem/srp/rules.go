@@ -16,7 +16,8 @@ const (
 	// because its JOIN may predate this GATHER. Otherwise two nodes that once rejected each other do so in every later ring.
 	ruleIgnoreEarlyRejection
 	// ruleAbandonDeclinedCommit: COMMIT ends when a member has learned of further nodes and will not accept the commit
-	// token. Otherwise the token timeout has to pass.
+	// token. Otherwise the token timeout has to pass. Beside C nodes, a further failure does not count: they wait for that
+	// timeout, and one of them could be evicted meanwhile without noticing.
 	ruleAbandonDeclinedCommit
 	// ruleForgetOldFailures: once a member has installed the ring, the failures that led to it are discarded. Otherwise a
 	// node that never completes its recovery repeats them in each GATHER, and two partitions may never merge.
