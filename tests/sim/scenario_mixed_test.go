@@ -86,3 +86,9 @@ func TestMinorityDoesNotEvictItsAccuser(t *testing.T) {
 	s.Votes, s.Token = []int{1, 1, 1, 5, 1}, 3*time.Second
 	compareTimings(t, s, 10)
 }
+
+// Node 3 waits in COMMIT for the token timeout, and keeps quorum meanwhile.
+func TestCNodeInCommitIsNoSecondOwner(t *testing.T) {
+	t.Parallel()
+	compareTimings(t, faults.DrawAny(17042), 6)
+}

@@ -30,6 +30,8 @@ type recoveryState struct {
 	recoveryVisits  int     `handover:"recoveryVisits"`
 	installSeq      seq.Num `handover:"installSeq"`
 	receivedFlg     bool    `handover:"receivedFlg"`
+	// attempted is set from the first recovery until a ring is installed. recount asks for one rotation with retrans_flg.
+	attempted, recount bool `handover:"-"`
 }
 
 // recoverySource yields the messages of the old ring that this node sends again, encapsulated, on the new one. The old queue
@@ -110,6 +112,19 @@ func (r *recoveryState) begin(c *Config, log Logger, order *ordering, oldMembers
 	}
 }
 
+// restartCounters follows begin. C nodes keep their rotation counters when they abandon a recovery. They would install the next
+// ring several rotations before this node, and a token lost meanwhile would split it. retrans_flg resets those counters.
+func (r *recoveryState) restartCounters(c *Config, besideC bool) {
+	r.recount, r.attempted = r.attempted && besideC && c.uses(ruleBoundedRecovery), true
+}
+
+// raisesFlag reports whether the token must leave this node with retrans_flg.
+func (r *recoveryState) raisesFlag() bool {
+	raises := r.retrans.count > 0 || r.recount
+	r.recount = false
+	return raises
+}
+
 // originateFrom prepares to retransmit all messages of the old ring after low that this node has. Every member does, so
 // duplicates are to be expected.
 func (r *recoveryState) originateFrom(log Logger, order *ordering, low seq.Num) {
@@ -133,7 +148,7 @@ func (r *recoveryState) originateFrom(log Logger, order *ordering, low seq.Num) 
 func (r *recoveryState) firstToken(t *wire.Token, ring totem.RingID, start seq.Num) {
 	// All members lower the aru: the representative when the token comes back, the others when they see it.
 	*t = wire.Token{Ring: ring, Seq: start, TokenSeq: start, ARU: start.Prev(), ARUAddr: ring.Rep, RTR: t.RTR[:0]}
-	r.setRetransFlg = r.retrans.count > 0
+	r.setRetransFlg = r.raisesFlag()
 	if r.setRetransFlg {
 		t.RetransFlg = 1
 	}
@@ -182,7 +197,7 @@ func (r *recoveryState) highDelivered() seq.Num {
 // finished takes a token visit, and reports whether the recovery is over. It is when all messages have been sent (retrans_flg
 // was clear at two visits, and install_seq is the last one) and all members have them (the token's aru was there at two more).
 func (r *recoveryState) finished(t *wire.Token, aru seq.Num) bool {
-	if r.retrans.count > 0 {
+	if r.raisesFlag() {
 		if t.RetransFlg == 0 {
 			t.RetransFlg = 1
 			r.setRetransFlg = true
@@ -238,7 +253,7 @@ func (r *recoveryState) abandon() { r.originated = false }
 
 // end discards the old ring. ring takes its place.
 func (r *recoveryState) end(ring totem.RingID) {
-	r.oldSaved, r.oldRing = false, ring
+	r.oldSaved, r.oldRing, r.attempted = false, ring, false
 	r.originated, r.setRetransFlg, r.receivedFlg = false, false, true
 	r.retransFlgCount, r.rotationCount = 0, 0
 }

@@ -15,6 +15,7 @@ func (m *Machine) enterRecovery() {
 			i, c.Addrs[i], e.Ring, e.ARU, e.HighDelivered, e.ReceivedFlg)
 	}
 	m.recovery.begin(&m.cfg, m.log, &m.order, m.members.memb)
+	m.recovery.restartCounters(&m.cfg, m.besideC())
 	m.startToken()
 	m.startRetransmit()
 	m.members.enter(Recovery)
