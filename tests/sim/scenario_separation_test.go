@@ -70,3 +70,16 @@ func TestDeviceChoosesBetweenTwoStalledHalves(t *testing.T) {
 		}
 	}
 }
+
+// Node 3 returns at 30 s, in the middle of the stall.
+func TestReturningNodeCompletesNoHalf(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(6) {
+		s := fiveMinutes(n, 4, 3000, fault.Fault{Kind: fault.Flap, Node: 3, Period: 30 * time.Second, Down: 27 * time.Second})
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: 50})
+		s.Device, s.Duration = faults.FFSplit, 41*time.Second
+		if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(3) {
+			t.Errorf("seed %d: %v", n, a.score)
+		}
+	}
+}

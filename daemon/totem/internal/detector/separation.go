@@ -24,6 +24,9 @@ func (c *Config) separates() bool { return c.MayWin != nil && !c.NoQuarantine }
 
 func (p *path) replies(rounds int) int { return bits.OnesCount64(p.answered & latest(rounds)) }
 
+// reliable needs evidence: a node that has just returned has had no time to miss probes.
+func (p *path) reliable() bool { return p.replies(window/2) >= window*3/8 }
+
 // Separated returns the nodes that must not merge with this one.
 func (d *Detector) Separated() (nodes []totem.NodeID) {
 	for _, p := range d.progress.paths.all {
@@ -70,7 +73,7 @@ func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []totem.NodeID) {
 			return nil // it would keep quorum, and commit what it has sent during the stall
 		case 2*p.misses() >= bits.OnesCount64(p.sent|1):
 			lossy = append(lossy, p.id)
-		case p.misses() < poorMargin:
+		case p.misses() < poorMargin && p.reliable():
 			healthy = append(healthy, p.id)
 		}
 	}
@@ -85,7 +88,7 @@ func (d *Detector) reviewSeparation(now clock.Instant) {
 	for _, p := range d.progress.paths.all {
 		switch silence := now.Sub(max(p.separatedAt, p.repliedAt, p.reportedAt)); {
 		case p.separatedAt == 0:
-		case p.replies(window/2) >= window*3/8 || silence > d.cfg.longestProbation() || d.cfg.NoQuarantine:
+		case p.reliable() || silence > d.cfg.longestProbation() || d.cfg.NoQuarantine:
 			p.separatedAt = 0
 		default:
 			d.progress.probeUntil = now.Add(window * d.cfg.interval())
