@@ -88,3 +88,21 @@ func TestRecoveryIsStuckIfNobodyClearsTheFlag(t *testing.T) {
 	expect(t, "beyond it", r.stuck(&Config{}, token, recoveryStuckRotations+1), true)
 	expect(t, "with upstream's rules", r.stuck(&Config{CRules: true}, token, recoveryStuckRotations+1), false)
 }
+
+func TestRepeatedRecoveryResetsTheCountersOfCNodes(t *testing.T) {
+	flagged := func(r *recoveryState, besideC bool) bool {
+		r.restartCounters(&Config{}, besideC)
+		var token wire.Token
+		r.finished(&token, seq.New(0))
+		raised := token.RetransFlg == 1
+		r.finished(&token, seq.New(0))
+		expect(t, "flag at the next visit", token.RetransFlg, 0)
+		return raised
+	}
+	r := recoveryOf(orderingWith(1), 1)
+	expect(t, "first attempt", flagged(r, true), false)
+	expect(t, "second attempt", flagged(r, true), true)
+	expect(t, "without C nodes", flagged(r, false), false)
+	r.end(secondRing)
+	expect(t, "after a ring", flagged(r, true), false)
+}
