@@ -22,25 +22,12 @@ func lossyPair(seed uint64) faults.Scenario {
 func TestOneOfTwoStalledNodesContinues(t *testing.T) {
 	t.Parallel()
 	for n := range uint64(12) {
-		s := lossyPair(n)
-		s.Device = faults.FFSplit
-		if _, a := available(t, s); a.score.Resets.Hosts().Len() != 1 {
-			t.Errorf("%v: %v", s, a.score)
-		}
-	}
-}
-
-// One of two nodes is no majority of the nodes, even if it would keep quorum.
-func TestStalledPairWithoutADeviceEvictsNobody(t *testing.T) {
-	t.Parallel()
-	for n := range uint64(12) {
-		s := lossyPair(n)
-		s.Faults[0].Percent, s.Duration = 70, 45*time.Second
-		if s.TieBreaker = n%3 == 0; !s.TieBreaker {
-			s.Votes = []int{2, 1}
-		}
-		if _, a := available(t, s); a.score.Resets.Hosts() != 0 {
-			t.Errorf("%v: %v", s, a.score)
+		device, tieBreaker, weighted := lossyPair(n), lossyPair(n), lossyPair(n)
+		device.Device, tieBreaker.TieBreaker, weighted.Votes = faults.FFSplit, true, []int{2, 1}
+		for _, s := range []faults.Scenario{device, tieBreaker, weighted} {
+			if _, a := available(t, s); a.score.Resets.Hosts().Len() != 1 {
+				t.Errorf("%v: %v", s, a.score)
+			}
 		}
 	}
 }

@@ -27,7 +27,5 @@ func (e *Engine) Yields() bool {
 	return !e.twoNode && e.qdevice.votes == 0 && !e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered)
 }
 
-// MayWin reports whether a quorum device is voting, and could give these nodes quorum.
-func (e *Engine) MayWin(nodes []totem.NodeID) bool {
-	return e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) && e.enoughAmong(nodes, true)
-}
+// MayWin reports whether these nodes could be the only side of a split that keeps quorum. A quorum device counts while it votes.
+func (e *Engine) MayWin(nodes []totem.NodeID) bool { return !e.twoNode && e.enoughAmong(nodes, true) }

@@ -20,7 +20,7 @@ type Quorum interface {
 
 // tieBreaker is a Quorum that can decide an even split.
 type tieBreaker interface {
-	// MayWin reports whether these nodes could keep quorum with the vote of a quorum device.
+	// MayWin reports whether these nodes could be the only side that keeps quorum.
 	MayWin(nodes []totem.NodeID) bool
 }
 

@@ -20,7 +20,7 @@ type Config struct {
 	Token, Hold, Join, SendJoin, Consensus, Merge time.Duration
 	// Quorate reports whether some nodes are the only ones that can have quorum. If it is nil, no node is blamed for a stall.
 	Quorate func(nodes []totem.NodeID) bool
-	// MayWin reports whether some nodes could keep quorum in an even split, with the vote of a quorum device. It may be nil.
+	// MayWin reports whether some nodes could be the only side of an even split that keeps quorum. It may be nil.
 	MayWin func(nodes []totem.NodeID) bool
 	// Echo is set if the transport can probe nodes that do not reply themselves.
 	Echo         bool

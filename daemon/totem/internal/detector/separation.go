@@ -10,8 +10,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// This file lets a quorum device choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
-// their stalled ring alive until the watchdogs reset all hosts. Without that third voter, no majority could agree to an eviction.
+// This file lets the quorum rules choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
+// their stalled ring alive until the watchdogs reset all hosts.
 
 const (
 	// separateAfter is half of the timeout of Proxmox VE's watchdog.
