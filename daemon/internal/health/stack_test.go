@@ -78,6 +78,25 @@ func TestQuorumAdviceFollowsFencing(t *testing.T) {
 	}
 }
 
+func TestVoteAdviceOnProxmox(t *testing.T) {
+	for _, x := range []struct {
+		nodes   []config.Node
+		twoNode uint8
+		want    string
+	}{
+		{[]config.Node{{Votes: 2}, {Votes: 1}, {Votes: 1}}, 0, `^Add a node\. Do not force`},
+		{[]config.Node{{Votes: 1}, {Votes: 1}}, 0, `^Add a node, or a quorum device`},
+		{[]config.Node{{Votes: 1}, {Votes: 1}}, 1, `^Disarm HA first.*remove two_node`},
+	} {
+		db := icmap.New()
+		_ = db.SetUint8("quorum.two_node", x.twoNode)
+		got := examineVotes(&config.Config{Nodes: x.nodes, Quorum: config.Quorum{Provider: config.Votequorum}}, db, &stack{proxmox: true})
+		if len(got) != 1 || !regexp.MustCompile(x.want).MatchString(got[0].do) {
+			t.Errorf("%+v: %v", x, got)
+		}
+	}
+}
+
 func TestDeviceAlgorithmOnProxmox(t *testing.T) {
 	for _, x := range []struct {
 		nodes     int

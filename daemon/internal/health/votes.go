@@ -20,10 +20,10 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 	}
 	if options := optionsThatNeedFencing(db, votes); options != "" && gap != "" {
 		list = append(list, finding{"unsafe-quorum", options + " is set, but " + gap,
-			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", s.removalAdvice(options, votes)})
+			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", s.removalAdvice(options, len(cfg.Nodes), votes)})
 	}
 	if votes%2 == 0 && !anyOn(db, "quorum.two_node") && !hasTieBreaker(db) {
-		advice := s.tieBreakerAdvice()
+		advice := s.tieBreakerAdvice(len(cfg.Nodes))
 		switch {
 		case votes == 2 && gap == "":
 			advice += " Or test fencing, give one node a fencing delay, and set two_node."
@@ -74,7 +74,7 @@ func optionsThatNeedFencing(db *icmap.Map, votes uint32) string {
 }
 
 // removalAdvice says how to give up options that need fencing, or how to get it.
-func (s *stack) removalAdvice(options string, votes uint32) string {
+func (s *stack) removalAdvice(options string, nodes int, votes uint32) string {
 	advice := "While all nodes are up, remove " + options + "."
 	if s.proxmox {
 		advice = "While all nodes are up, remove " + options + " from /etc/pve/corosync.conf, and raise config_version."
@@ -83,11 +83,11 @@ func (s *stack) removalAdvice(options string, votes uint32) string {
 		advice += " That takes effect when you restart each node."
 	}
 	if votes%2 == 0 {
-		advice += " " + s.tieBreakerAdvice()
+		advice += " " + s.tieBreakerAdvice(nodes)
 	}
 	switch {
 	case s.proxmox && votes == 2:
-		return advice + " Keep HA disarmed until then, because the failure of one node would reset the other."
+		return "Disarm HA first. " + advice + " Keep HA disarmed until then, because the failure of one node would reset the other."
 	case s.proxmox:
 		return advice
 	case s.sbdTimeout != 0:
@@ -96,9 +96,11 @@ func (s *stack) removalAdvice(options string, votes uint32) string {
 	return advice + " To keep the setting, configure and enable a fence device: a power switch, or sbd with a shared disk."
 }
 
-func (s *stack) tieBreakerAdvice() string {
+func (s *stack) tieBreakerAdvice(nodes int) string {
 	const generic = "Add a node or a quorum device (corosync-qdevice), or set auto_tie_breaker and restart each node."
 	switch {
+	case s.proxmox && nodes%2 == 1:
+		return "Add a node. Do not force pvecm qdevice setup: with an odd number of nodes it selects lms, which can lose changes to /etc/pve."
 	case s.proxmox:
 		return "Add a node, or a quorum device with pvecm qdevice setup."
 	case s.sbdTimeout != 0:
