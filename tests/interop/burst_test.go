@@ -82,7 +82,9 @@ func TestUpgradeWithBacklog(t *testing.T) {
 	commands, current := burstClients(t), netns.GoDaemon(t)
 	released := release.Program(t, release.Latest, "daemon/cmd/corosync")
 	cfgtool := netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")
-	c := netns.New(t, netns.Options{TokenMS: 5000, Daemon: current})
+	// The backlog must be transferred within a second, also while other tests occupy the CPUs.
+	realTime := []netns.KV{{Key: "sched_rr", Value: "yes"}, {Key: "move_to_root_cgroup", Value: "no"}}
+	c := netns.New(t, netns.Options{TokenMS: 5000, Daemon: current, System: realTime})
 	c.UpAndFormed(formTimeout)
 	n, gate := c.Node(1), filepath.Join(t.TempDir(), "read")
 	var clients []*netns.Proc

@@ -403,7 +403,8 @@ func TestHistories(t *testing.T) {
 func TestKnownEnd(t *testing.T) {
 	t.Parallel()
 	Need(t, "corosync")
-	c := New(t, Options{Nodes: 1, Daemon: CDaemon()})
+	// The handler of SIGABRT would write the blackbox, and wait for a disk that other tests keep busy.
+	c := New(t, Options{Nodes: 1, Daemon: CDaemon(), Logging: []KV{{Key: "blackbox", Value: "off"}}})
 	c.Start()
 	first := c.WaitRing(15 * time.Second)
 	n := c.Node(1)
