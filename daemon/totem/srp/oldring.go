@@ -99,7 +99,7 @@ func (r *recoveryState) findTransitional(oldMembers nodeSet) (low seq.Num, compl
 }
 
 // begin starts the recovery that the complete commit token describes. order holds the old ring's messages.
-func (r *recoveryState) begin(c *Config, log Logger, order *ordering, oldMembers nodeSet) {
+func (r *recoveryState) begin(c *Config, log Logger, order *ordering, oldMembers nodeSet, besideC bool) {
 	r.retrans, r.originated, r.setRetransFlg = recoverySource{}, false, false
 	if low, complete := r.findTransitional(oldMembers); complete {
 		log.Debugf("Did not need to originate any messages in recovery.")
@@ -109,13 +109,11 @@ func (r *recoveryState) begin(c *Config, log Logger, order *ordering, oldMembers
 	r.installSeq, r.recoveryVisits, r.installedBy = order.startSeq, 0, 0
 	if c.uses(ruleBoundedRecovery) {
 		r.retransFlgCount, r.rotationCount = 0, 0
+		// C nodes keep these counters when they abandon a recovery. They would install the next ring several rotations
+		// before this node, and a token lost meanwhile would split it. retrans_flg resets their counters.
+		r.recount = r.attempted && besideC
 	}
-}
-
-// restartCounters follows begin. C nodes keep their rotation counters when they abandon a recovery. They would install the next
-// ring several rotations before this node, and a token lost meanwhile would split it. retrans_flg resets those counters.
-func (r *recoveryState) restartCounters(c *Config, besideC bool) {
-	r.recount, r.attempted = r.attempted && besideC && c.uses(ruleBoundedRecovery), true
+	r.attempted = true
 }
 
 // raisesFlag reports whether the token must leave this node with retrans_flg.

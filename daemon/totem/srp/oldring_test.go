@@ -20,7 +20,7 @@ func recoveryOf(o *ordering, peerARU uint32) *recoveryState {
 		nodes[(i+1)%len(nodes)].copyCommit(&nodes[i].commit)
 	}
 	o.restart()
-	nodes[0].begin(&Config{}, noLog{}, o, nodeSet{1, 2, 3})
+	nodes[0].begin(&Config{}, noLog{}, o, nodeSet{1, 2, 3}, false)
 	return &nodes[0]
 }
 
@@ -91,7 +91,7 @@ func TestRecoveryIsStuckIfNobodyClearsTheFlag(t *testing.T) {
 
 func TestRepeatedRecoveryResetsTheCountersOfCNodes(t *testing.T) {
 	flagged := func(r *recoveryState, besideC bool) bool {
-		r.restartCounters(&Config{}, besideC)
+		r.begin(&Config{}, noLog{}, orderingWith(1), nodeSet{1}, besideC)
 		var token wire.Token
 		r.finished(&token, seq.New(0))
 		raised := token.RetransFlg == 1
@@ -99,7 +99,7 @@ func TestRepeatedRecoveryResetsTheCountersOfCNodes(t *testing.T) {
 		expect(t, "flag at the next visit", token.RetransFlg, 0)
 		return raised
 	}
-	r := recoveryOf(orderingWith(1), 1)
+	r := new(recoveryState)
 	expect(t, "first attempt", flagged(r, true), false)
 	expect(t, "second attempt", flagged(r, true), true)
 	expect(t, "without C nodes", flagged(r, false), false)

@@ -14,8 +14,7 @@ func (m *Machine) enterRecovery() {
 		m.log.Debugf("position [%d] member %d: previous ringid (%v) aru %v high delivered %v received flag %d",
 			i, c.Addrs[i], e.Ring, e.ARU, e.HighDelivered, e.ReceivedFlg)
 	}
-	m.recovery.begin(&m.cfg, m.log, &m.order, m.members.memb)
-	m.recovery.restartCounters(&m.cfg, m.besideC())
+	m.recovery.begin(&m.cfg, m.log, &m.order, m.members.memb, m.besideC())
 	m.startToken()
 	m.startRetransmit()
 	m.members.enter(Recovery)
