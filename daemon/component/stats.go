@@ -8,7 +8,9 @@ import (
 )
 
 // statNames are the statistics that a process can report; see corosync_component(7).
-var statNames = []string{"serving", "fencing", "durable", "members", "differing", "comparisons", "bytes", "commit_us", "lag", "lease_ms", "diverged"}
+var statNames = []string{
+	"serving", "fencing", "durable", "members", "differing", "comparisons", "bytes", "commit_us", "lag", "lease_ms", "diverged", "complete", "received",
+}
 
 // parseStats parses the value of X_STATS.
 func parseStats(text string) map[string]uint64 {

@@ -49,7 +49,8 @@ func (s *Server) stats() string {
 	text := fmt.Appendf(nil, "serving=%d fencing=%d durable=%d members=%d lag=%d differing=%d comparisons=%d",
 		bit[s.machine.Serving()], bit[s.core.FencingReason() != ""], bit[s.durable], s.nodeCount(), s.machine.Lag(),
 		len(s.comparison.Differing()), s.comparison.Comparisons())
-	text = fmt.Appendf(text, " diverged=%d", s.storage.diverged.Load())
+	complete, received := s.machine.Transfer()
+	text = fmt.Appendf(text, " diverged=%d complete=%d received=%d", s.storage.diverged.Load(), bit[complete], received)
 	if size, known := s.comparison.Size(); known {
 		text = fmt.Appendf(text, " bytes=%d", size)
 	}

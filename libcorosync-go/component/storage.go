@@ -44,7 +44,10 @@ func (s *Server) open(ctx context.Context, c *settings, free bool) error {
 	}
 	st := s.storage
 	config := member.Config{Self: s.self, State: s.Service, Free: free, Ephemeral: s.Ephemeral, Leases: s.Leases, Store: st}
-	if config.Cluster, err = c.text(ctx, "totem.cluster_name"); err == nil && (!s.Ephemeral || s.Leases) {
+	if config.Cluster, err = c.text(ctx, "totem.cluster_name"); err == nil {
+		config.UUID, err = c.text(ctx, "totem.cluster_uuid")
+	}
+	if err == nil && (!s.Ephemeral || s.Leases) {
 		err = st.openDir(path)
 	}
 	if err != nil {

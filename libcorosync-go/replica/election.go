@@ -65,6 +65,9 @@ func (e *election) choose(id uint64) plan {
 	highest := e.complete(plan{}, id).session.Number // also above the sessions of other histories
 	e, disputed := e.withoutUnrelated()
 	e, identity, ambiguous := e.identify()
+	if rest := e.withoutNewcomers(); rest != e {
+		e, identity = rest, cmp.Or(rest.known.Last.History, identity)
+	}
 	p := plan{best: e.furthest(), record: e.known}
 	if legacy, continued := e.legacy(); continued {
 		p.best = e.only(func(r *report) bool { return r.stamp == legacy.stamp }).furthest()

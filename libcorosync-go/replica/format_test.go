@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"flag"
@@ -66,6 +67,9 @@ func (r *recorded) store(what string, b []byte) {
 }
 
 func (r *recorded) Send(msg []byte) {
+	if flags := msg[min(len(msg), 1+4*8):]; kind(msg[0]) == kindHere && r.third { // the transcript predates this capability
+		binary.LittleEndian.PutUint64(flags, binary.LittleEndian.Uint64(flags)&^uint64(flagIncumbents))
+	}
 	fmt.Fprintf(&r.lines, "%d message %x\n", r.self.Node, msg)
 	r.queue = append(r.queue, func() {
 		for _, m := range r.machines {

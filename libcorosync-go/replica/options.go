@@ -21,8 +21,9 @@ type Options struct {
 	// Store, optional, replaces ReadRecord, WriteRecord and SetAside of Env. It needs [Machine.Opened].
 	// The rest applies only with it.
 	Store Store
-	// Cluster is the name of the cluster.
+	// Cluster is the name of the cluster, and UUID its optional totem.cluster_uuid.
 	Cluster string
+	UUID    string
 	Limits  Limits
 	// UnreadLog says that this node has a durable state on disk, although Log is nil.
 	UnreadLog bool

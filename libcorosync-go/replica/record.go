@@ -34,8 +34,9 @@ type Record struct {
 
 	// The rest belongs to protocol 3, and describes this node only.
 
-	// Cluster and Node say where the record was written. Anywhere else it has no vote.
+	// Cluster, UUID and Node say where the record was written. Anywhere else it has no vote.
 	Cluster string `json:"cluster,omitempty"`
+	UUID    string `json:"uuid,omitempty"`
 	Node    uint32 `json:"node,omitempty"`
 	// Damaged says that the log may lack changes that the node has confirmed.
 	Damaged bool `json:"damaged,omitempty"`

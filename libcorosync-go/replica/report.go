@@ -57,6 +57,7 @@ const (
 	flagSurvivor
 	flagImporting   // see Machine.importing
 	flagLongLineage // the report includes older
+	flagIncumbents  // the member applies election.withoutNewcomers
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

@@ -39,7 +39,7 @@ func (m *Machine) report() *report {
 	v := &m.voting
 	r.record, r.copy, r.applied, r.lastApplied, r.recall = v.record, m.position(), m.applied, m.lastApplied, uint64(len(m.recent.events))
 	r.vacant, r.unloaded, r.floor = m.vacant, m.unloaded, max(r.floor, m.importFloor, r.holds, m.lastPlaced.token>>tokenBits)
-	r.flags |= flagPositions | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
+	r.flags |= flagPositions | flagIncumbents | flagIf(v.damaged, flagDamaged) | flagIf(v.moved, flagMoved) | flagIf(m.unsafe, flagUnsafe) |
 		flagIf(m.stalled, flagStalled) | flagIf(m.minorityQuorum, flagMinorityQuorum) | flagIf(v.restarted, flagRestarted) |
 		flagIf(m.incomplete, flagIncomplete) | flagIf(m.options.UnreadLog, flagUnreadLog) | flagIf(m.importing(), flagImporting) |
 		flagIf(m.consulted && m.gated == m.ring && len(m.ringNodes) == 1 && len(m.configured) == 2, flagSurvivor)

@@ -80,6 +80,7 @@ type session struct {
 	confirmed map[Member]uint64
 	outgoing  []outflow
 	incoming  []io.Reader
+	received  uint64 // bytes of the transfer
 
 	pause pause
 }

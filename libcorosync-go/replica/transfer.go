@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 )
 
 // chunkSize and chunksAhead bound what a transfer puts in front of other messages of the ring.
@@ -63,6 +64,7 @@ func (m *Machine) sendChunk() {
 func (m *Machine) chunk(k kind, b []byte, end uint64) {
 	m.sendChunk()
 	if m.needs && m.reports[m.self] != nil && m.failure == nil {
+		m.received += uint64(len(b))
 		if m.incoming = append(m.incoming, bytes.NewReader(b)); end != 0 {
 			incoming := io.MultiReader(m.incoming...) // it lets go of each chunk that has been read
 			if m.incoming = nil; k == kindSuffix {
@@ -112,4 +114,14 @@ func (m *Machine) caughtUp() {
 	if m.confirmed == nil {
 		m.host.Send(message(kindConfirm, m.nonce, m.count))
 	}
+}
+
+// Transfer reports whether this member counts as a copy: it has the state, on disk if that is durable, and is a voter. received
+// is the number of bytes that it has been sent in this session.
+func (m *Machine) Transfer() (complete bool, received uint64) {
+	complete = m.Serving() && !m.needs && !slices.Contains(m.receivers, m.self) && (m.options.Log == nil || !m.detached)
+	if m.third && !m.options.Ephemeral && m.plan != nil {
+		complete = complete && slices.Contains(m.plan.session.Voters, m.self.Node)
+	}
+	return complete, m.received
 }

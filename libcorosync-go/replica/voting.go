@@ -20,9 +20,10 @@ type voting struct {
 // Opened gives the voting record to a member with a [Store], before the first View. partial says that another process of
 // this node has a log that may be later than this one.
 func (m *Machine) Opened(r Record, partial bool) {
-	moved := r.Node != 0 && r.Node != m.self.Node || r.Cluster != "" && r.Cluster != m.options.Cluster
+	moved := r.Node != 0 && r.Node != m.self.Node || r.Cluster != "" && r.Cluster != m.options.Cluster ||
+		r.UUID != "" && m.options.UUID != "" && r.UUID != m.options.UUID
 	if !moved {
-		r.Node, r.Cluster = m.self.Node, m.options.Cluster
+		r.Node, r.Cluster, r.UUID = m.self.Node, m.options.Cluster, m.options.UUID
 	}
 	m.voting = voting{record: r, damaged: r.Damaged || partial, moved: moved, restarted: r.Highest() > 0}
 }
@@ -33,7 +34,7 @@ func (v *voting) expect(completion func(loaded Record)) {
 
 // merge takes the sessions of another record, and keeps what describes this node.
 func (v *voting) merge(r Record) {
-	r.Cluster, r.Node, r.Damaged = v.record.Cluster, v.record.Node, v.record.Damaged
+	r.Cluster, r.UUID, r.Node, r.Damaged = v.record.Cluster, v.record.UUID, v.record.Node, v.record.Damaged
 	v.record = r
 }
 
@@ -89,9 +90,9 @@ func (m *Machine) saveRecord() {
 // recordRepair notes on disk that the copy is this node's own and complete, once the log has the history of a primary.
 func (m *Machine) recordRepair() {
 	v, o := &m.voting, &m.options
-	suspect := v.record.Damaged || v.record.Node != m.self.Node || v.record.Cluster != o.Cluster
+	suspect := v.record.Damaged || v.record.Node != m.self.Node || v.record.Cluster != o.Cluster || v.record.UUID != o.UUID
 	if o.Store != nil && suspect && !v.damaged && !v.moved && m.synced() {
-		v.record.Damaged, v.record.Node, v.record.Cluster = false, m.self.Node, o.Cluster
+		v.record.Damaged, v.record.Node, v.record.Cluster, v.record.UUID = false, m.self.Node, o.Cluster, o.UUID
 		m.saveRecord()
 	}
 }

@@ -39,7 +39,7 @@ func New(host Host, config Config) *Core {
 	c.lease = newLease(c)
 	options := replica.Options{
 		Env: env{config.Blocking, c}, Ephemeral: config.Ephemeral, Store: config.Store,
-		Cluster: config.Cluster, Log: config.Log, Limits: config.Limits, UnreadLog: config.UnreadLog, Version: config.Version,
+		Cluster: config.Cluster, UUID: config.UUID, Log: config.Log, Limits: config.Limits, UnreadLog: config.UnreadLog, Version: config.Version,
 	}
 	if config.Leases {
 		options.Leases = &c.lease

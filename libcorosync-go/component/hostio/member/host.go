@@ -49,7 +49,7 @@ type Config struct {
 	// The rest is as in [replica.Options].
 	Ephemeral, Leases bool
 	Store             replica.Store
-	Cluster           string
+	Cluster, UUID     string
 	Log               replica.Log
 	Limits            replica.Limits
 	UnreadLog         bool
