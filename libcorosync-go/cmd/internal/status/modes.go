@@ -21,6 +21,8 @@ var modifiers = map[string][]string{
 	"since": {"incidents"},
 	"for":   {"mute"},
 
+	"for-good": {"ok-to-stop"},
+
 	webserver.ConfigFlag: {"web"},
 }
 
@@ -44,7 +46,7 @@ func mode(c *cli.Context) (string, error) {
 		return "", fmt.Errorf("--%s cannot be combined with --%s", chosen[0], chosen[1])
 	}
 	name := strings.Join(chosen, "")
-	for _, option := range []string{"wait", "node", "since", "for", webserver.ConfigFlag} {
+	for _, option := range []string{"wait", "node", "since", "for", "for-good", webserver.ConfigFlag} {
 		if modes := modifiers[option]; c.IsSet(option) && !slices.Contains(modes, name) {
 			return "", fmt.Errorf("--%s applies only to --%s", option, strings.Join(slices.DeleteFunc(slices.Clone(modes), func(m string) bool { return m == "" }), ", --"))
 		}
@@ -79,7 +81,7 @@ func (r *runner) run(ctx context.Context, c *cli.Context) error {
 		cluster, err := r.await(ctx, func(c *Cluster) bool { return c.Health == healthOK })
 		return exitWith(pluginReport(r.stdout, cluster, err))
 	case "ok-to-stop":
-		return r.okToStop(ctx, nodes, asJSON)
+		return r.okToStop(ctx, nodes, asJSON, c.Bool("for-good"))
 	case "mute":
 		return r.mute(ctx, c.String("mute"), nodes, c.Duration("for"))
 	case "unmute":
@@ -108,7 +110,7 @@ func (r *runner) await(ctx context.Context, good func(*Cluster) bool) (*Cluster,
 	}
 }
 
-func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON bool) error {
+func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON, forGood bool) error {
 	var verdict *StopVerdict
 	var unknown error
 	c, err := r.await(ctx, func(c *Cluster) bool {
@@ -116,10 +118,11 @@ func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON bool) erro
 		if ids, unknown = c.resolve(nodes); len(ids) == 0 {
 			ids = []uint32{c.Here}
 		}
-		if verdict = c.okToStop(ids); unknown == nil {
-			r.checkRestart(ctx, c, verdict)
+		if unknown != nil {
+			return true
 		}
-		return unknown != nil || verdict.OK
+		verdict = r.judge(ctx, c, ids, forGood)
+		return verdict.OK
 	})
 	if err = errors.Join(err, unknown); err != nil {
 		return err
@@ -133,4 +136,18 @@ func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON bool) erro
 		return exitWith(1)
 	}
 	return err
+}
+
+// judge answers whether the nodes can go, for a restart or for good.
+func (r *runner) judge(ctx context.Context, c *Cluster, nodes []uint32, forGood bool) *StopVerdict {
+	predict, check := c.okToStop, r.checkRestart
+	if forGood {
+		predict, check = c.okToRemove, r.checkStored
+	}
+	v := predict(nodes)
+	if !c.Still {
+		check(ctx, c, v)
+		r.checkFencing(ctx, c, v)
+	}
+	return v
 }

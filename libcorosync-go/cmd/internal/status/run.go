@@ -47,6 +47,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.BoolFlag{Name: "incidents", Usage: "print the incident history: why nodes left, and near misses"},
 			&cli.BoolFlag{Name: "nagios", Usage: "report as a monitoring plugin: exit 0 OK, 1 warning, 2 critical, 3 unknown"},
 			&cli.BoolFlag{Name: "ok-to-stop", Usage: "exit 0 if this node can stop without loss of quorum or data"},
+			&cli.BoolFlag{Name: "for-good", Usage: "with --ok-to-stop: ask as corosyncctl remove does"},
 			&cli.StringFlag{Name: "mute", Usage: "mute the health check `ID` on all nodes"},
 			&cli.StringFlag{Name: "unmute", Usage: "end the mute of the health check `ID`"},
 			&cli.StringFlag{Name: "bundle", Usage: "write a support bundle without keys to `FILE`, a .tar.gz"},

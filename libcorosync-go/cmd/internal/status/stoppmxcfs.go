@@ -17,7 +17,7 @@ func (c *Cluster) predictPmxcfs(v *StopVerdict, stay []*Node) {
 	}
 	for _, n := range stay {
 		if !connected(n.ID) {
-			v.refuse("pmxcfs is not connected on %s, so changes to /etc/pve could be lost. Wait, or check pve-cluster there.", c.names([]uint32{n.ID}))
+			v.refuse(riskData, "pmxcfs is not connected on %s, so changes to /etc/pve could be lost. Wait, or check pve-cluster there.", c.names([]uint32{n.ID}))
 		}
 	}
 }

@@ -43,7 +43,7 @@ func (c *Cluster) predictPaths(v *StopVerdict, stay []*Node) {
 			}
 		}
 		if len(lost) > 0 {
-			v.refuse("%s has no direct link to %s, and no relay between them would remain. Repair that path first.",
+			v.refuse(riskMember, "%s has no direct link to %s, and no relay between them would remain. Repair that path first.",
 				c.names([]uint32{a.ID}), c.names(lost))
 		}
 	}
