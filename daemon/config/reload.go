@@ -85,6 +85,7 @@ func (c *Candidate) Commit(m *icmap.Map, old *Config, log logsys.Logger, apply f
 	}
 	const totemFlag, flag = "config.totemconfig_reload_in_progress", "config.reload_in_progress"
 	_ = m.Delete(keyReloadError)
+	c.notePendingRestart(m, old)
 	_ = m.SetUint8(totemFlag, 1)
 	_ = m.SetUint8(flag, 1)
 	m.DeleteMissing(c.m, reloadPrefixes...)

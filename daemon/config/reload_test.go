@@ -182,9 +182,11 @@ func TestReloadEventsOfTheCDaemon(t *testing.T) {
 		want = append(want, ev+"> "+key+" "+value)
 	}
 	// Two things are not as in 3.1.7 on purpose: knet ping timers follow the new
-	// token at once, and a refused reload changes only its status and its reason.
+	// token at once, and a refused reload changes only its status and its reason. A pending restart has keys of its own.
 	mended := func(list []string) []string {
-		return slices.DeleteFunc(list, func(s string) bool { return strings.Contains(s, ".knet_ping_") || strings.Contains(s, keyReloadError) })
+		return slices.DeleteFunc(list, func(s string) bool {
+			return slices.ContainsFunc([]string{".knet_ping_", keyReloadError, KeyPendingRestart, prefixStarted}, func(key string) bool { return strings.Contains(s, key) })
+		})
 	}
 	got, want = mended(got), mended(want)
 	const refused, lost = "modify> config.reload_status i32 = 7", "delete> nodelist.local_node_pos type0 "

@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,4 +60,39 @@ func socketChanges(running, start *Config) (keys []string) {
 		note("mcastaddr", multicast && !broadcast && was.Mcast != next.Mcast)
 	}
 	return keys
+}
+
+// KeyPendingRestart lists the keys that a reload has changed since the start, and that only a restart applies.
+const KeyPendingRestart = "config.pending_restart"
+
+// prefixStarted is followed by such a key. The value is the one in effect, in hexadecimal.
+const prefixStarted = "config.started."
+
+// notePendingRestart updates KeyPendingRestart. Call it before live gets the candidate's keys.
+func (c *Candidate) notePendingRestart(live *icmap.Map, old *Config) {
+	if c.start == nil {
+		return
+	}
+	keys := socketChanges(old, c.start)
+	for i := range Schema {
+		k := &Schema[i]
+		if k.Reload == Live || k.Ignored {
+			continue
+		}
+		started, err := live.GetString(prefixStarted + k.Name)
+		if err != nil {
+			started = hex.EncodeToString(k.effective(live))
+		}
+		if started == hex.EncodeToString(k.effective(c.m)) {
+			_ = live.Delete(prefixStarted + k.Name) // it may be absent
+			continue
+		}
+		keys = append(keys, k.Name)
+		_ = live.SetString(prefixStarted+k.Name, started) // a full map only lacks the finding
+	}
+	if slices.Sort(keys); len(keys) == 0 {
+		_ = live.Delete(KeyPendingRestart)
+	} else {
+		_ = live.SetString(KeyPendingRestart, strings.Join(keys, " "))
+	}
 }

@@ -64,6 +64,7 @@ type Handle struct {
 	sent        net.SendStats // by links that are gone
 	mtu         int           // smallest fragment size of all links that are up, as it was told last
 	tunnel      Tunnel
+	notices     notices
 }
 
 // host is another node.

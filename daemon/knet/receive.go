@@ -97,6 +97,9 @@ func (h *Handle) process(lo *local, frames [][]byte, from []netip.AddrPort) {
 		}
 		if err := h.packet(lo, p, from[i].Addr(), next[i]); err != nil {
 			h.dropped(lo, from[i], err)
+			if errors.Is(err, errStranger) || errors.Is(err, errAddress) {
+				h.answerStranger(lo, p, from[i])
+			}
 		}
 	}
 	h.flush()
@@ -126,6 +129,9 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 	t, id, err := packet.Parse(p)
 	if err != nil {
 		return err
+	}
+	if t == packet.Probe && h.takeNotice(p) {
+		return nil
 	}
 	n := h.byID[NodeID(id)]
 	if n == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/confsync"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/transport/knet"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -25,6 +26,12 @@ type ConfigSync struct {
 	Disk conffiles.Disk
 	// CheckStart, optional, returns the health findings of a configuration, or the error of a start. It may block.
 	CheckStart func(*config.Config, *icmap.Map) (findings []string, err error)
+	// Hazards, optional, returns the risks that a valid configuration has on this machine. It may block.
+	Hazards func(*config.Config, *icmap.Map) []confapi.Hazard
+	// Kept, optional, returns where the node would put its state after its removal. It may block.
+	Kept func() []string
+	// WatchdogOnly, optional, reports whether sbd fences the host without a disk. It may block.
+	WatchdogOnly func() bool
 	// Stop, optional, has the service manager stop the daemon after the services that depend on it.
 	Stop func()
 }
@@ -41,15 +48,34 @@ func (n *Node) startConfigSync() {
 	}
 	n.configSync = confsync.New(confsync.Env{
 		Daemon: syncHost{host{n}}, Turns: n.env.Turns, Offload: n.env.Offload, Log: n.env.Logs.Logger("CFG"), Disk: e.Disk,
-		Machine: confplan.Machine{Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart},
-		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: wall,
+		Machine: confplan.Machine{Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart, Hazards: e.Hazards},
+		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: wall, Kept: e.Kept, WatchdogOnly: e.WatchdogOnly,
 	})
+	if t, ok := n.transport.(*knet.Transport); ok {
+		t.SetNotices(n.configSync)
+	}
+	if n.votes != nil {
+		n.votes.Veto = n.configSync.Veto
+	}
 	n.driver.OnDirect(func(from totem.NodeID, msg []byte, foreign bool) {
 		if n.isConfigSync(msg, foreign) {
 			n.configSync.Receive(from, msg[ipcmsg.RequestHeaderSize:])
 		}
 	})
 }
+
+// listenBeforeQuorum gives the cluster time to tell a starting node that its file is out of date.
+func (n *Node) listenBeforeQuorum() {
+	if n.configSync != nil && n.configSync.Open() && n.votes != nil {
+		n.listens = n.votes.HoldAlone(confsync.StartDelay)
+	}
+}
+
+// Listens reports whether the node has delayed its start, and so Env.OnReady, to listen for a later configuration.
+func (n *Node) Listens() bool { return n.listens }
+
+// Retired reports whether the node has been removed from its cluster.
+func (n *Node) Retired() bool { return n.configSync != nil && n.configSync.Retired() }
 
 func (n *Node) isConfigSync(msg []byte, foreign bool) bool {
 	return n.configSync != nil && len(msg) >= ipcmsg.RequestHeaderSize && ipcmsg.Order(foreign).Uint32(msg) == messageConfigSync
@@ -111,6 +137,23 @@ func (h syncHost) Multicast(body []byte) bool {
 
 func (h syncHost) Unicast(to totem.NodeID, body []byte) {
 	h.driver.SendDirect(to, append(serviceHeader(messageConfigSync, body), body...))
+}
+
+func (h syncHost) Notify(to totem.NodeID, body []byte) {
+	if t, ok := h.transport.(*knet.Transport); ok {
+		t.Notify(to, body)
+	}
+}
+
+func (h syncHost) Reconsider() {
+	const retry = 20 * time.Millisecond
+	switch {
+	case h.votes == nil || h.router.Service(service.Votequorum) == nil:
+	case h.router.Syncing(): // the votes of the members are not known yet
+		h.env.Turns.After(retry, h.Reconsider)
+	default:
+		h.votes.Reconsider()
+	}
 }
 
 func (h syncHost) AwaitToken(fn func()) {

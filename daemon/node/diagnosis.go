@@ -49,6 +49,8 @@ type Condition struct {
 	Duplicates map[uint32]netip.Addr
 	// Behind says why the node cannot catch up with a newer configuration.
 	Behind string
+	// Outdated says why it has given up quorum for a ring with one.
+	Outdated string
 	// NozzleFailure says why the nozzle section is not in effect.
 	NozzleFailure string
 }
@@ -156,7 +158,7 @@ func (n *Node) inspect() {
 	if report := n.env.Diagnosis.Inspect; report != nil {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
 		if n.configSync != nil {
-			c.Behind = n.configSync.Behind()
+			c.Behind, c.Outdated = n.configSync.Behind(), n.configSync.Outdated()
 		}
 		if n.nozzle != nil {
 			c.NozzleFailure = n.nozzle.Failure()

@@ -164,6 +164,7 @@ type Node struct {
 	delivered uint64
 	reloads   int // that are under way
 	exiting   bool
+	listens   bool // see Listens
 }
 
 // New joins the parts of a node. c has been validated, and db holds its keys. Nothing is sent or served before Start.
@@ -351,6 +352,7 @@ func (n *Node) Start() error {
 		}
 	}
 	n.watch()
+	n.listenBeforeQuorum()
 	n.startDiagnosis()
 	n.configureRelay()
 	n.configureCrashNotification()

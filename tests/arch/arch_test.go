@@ -64,7 +64,7 @@ var layers = []struct {
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
 	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit", "daemon/internal/readonly"}},
-	{paths: []string{"daemon/internal/statefile", "daemon/internal/conffiles", "daemon/internal/confplan"}},
+	{paths: []string{"daemon/internal/statefile", "daemon/internal/nodestate", "daemon/internal/conffiles", "daemon/internal/confplan"}},
 	{paths: []string{"daemon/internal/confsync"}},
 	{paths: []string{"daemon/internal/incident", "daemon/internal/mute", "daemon/internal/rekey"}},
 	{paths: []string{"daemon/service"}, among: true},

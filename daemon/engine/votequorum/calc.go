@@ -114,6 +114,7 @@ func (e *Engine) decide(total uint32) {
 		e.log.Debugf("node is quorate as part of master_wins partition")
 		quorate = true
 	}
+	quorate = quorate && (e.Veto == nil || !e.Veto())
 	changed := quorate != e.quorate
 	if changed && quorate {
 		e.log.Debugf("quorum regained, resuming activity")

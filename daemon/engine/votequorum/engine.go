@@ -144,6 +144,11 @@ type Engine struct {
 	// pollUnannounced is set while the other members have an outdated vote of this node's quorum device.
 	pollUnannounced bool `handover:"-"`
 
+	// Veto, optional, denies quorum whatever the votes are. Call Reconsider when its result changes.
+	Veto func() bool `handover:"-"`
+	// holdUntil, see HoldAlone.
+	holdUntil clock.Instant `handover:"-"`
+
 	extra extraInfo `handover:"extra"` // see extra.go
 	// KnowsExtraInfo, optional, tells whether the library of a client process knows events of extra information: later, and
 	// on the owner goroutine.

@@ -56,6 +56,7 @@ func (a withKeys) DB() *icmap.Map { return a.keys }
 func (e *Engine) Forecast(keys *icmap.Map) Tally {
 	f := *e
 	f.api, f.log, f.store, f.trackers = withKeys{e.api, keys}, logsys.Discard(), nil, nil
+	f.Veto = nil     // a transaction ends its causes
 	f.syncing = true // keeps the decision from being announced
 	f.qdevice, f.nodes = new(*e.qdevice), make([]*node, len(e.nodes))
 	listed := listedVotes(keys)

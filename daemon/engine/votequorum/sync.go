@@ -67,7 +67,7 @@ func (e *Engine) SyncProcess() bool {
 		e.notifyNodeList()
 		e.nodeInfoSent = true
 	}
-	return e.api.Now() >= e.regainAt && !(e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered) && e.waitForPoll)
+	return e.api.Now() >= e.regainAt && !e.held() && !(e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered) && e.waitForPoll)
 }
 
 // SyncActivate decides for the new membership and always tells.

@@ -12,6 +12,10 @@ const (
 	MaxHistory = 100
 	// RevisionKey is the key of corosync.conf that identifies the last transaction. The daemons set it.
 	RevisionKey = "totem.config_revision"
+	// UUIDKey is the optional key that tells clusters with one name apart.
+	UUIDKey = "totem.cluster_uuid"
+	// StepPrefix begins the summary of a transaction that only prepares a change of votes.
+	StepPrefix = "prepare to "
 )
 
 // EnablePath returns the file whose existence lets peers replace the configuration file conf and its key.
@@ -84,7 +88,38 @@ const (
 	RiskMember     Kind = "member"     // a node would be cut off, now or at its next start
 	RiskEncryption Kind = "encryption" // encryption or authentication ends
 	RiskLint       Kind = "lint"       // the linter has a warning that the current file lacks
-	RiskOverwrite  Kind = "overwrite"  // a member's file was edited by other means
+	RiskOverwrite  Kind = "overwrite"  // an edit that the administrator may not have seen would be lost
+
+	RiskOverlap    Kind = "overlap"     // an old and a new majority could exist side by side
+	RiskSplitBrain Kind = "split-brain" // two partitions could have quorum, and nothing would fence one
+	RiskWatchdog   Kind = "watchdog"    // a watchdog would reset healthy nodes, or fail to fence
+	RiskTimeout    Kind = "timeout"     // a timer would evict healthy nodes, or keep a ring from forming
+	RiskIdentity   Kind = "identity"    // other software would take the cluster for another one
+	RiskData       Kind = "data"        // a replicated service would lose its state
+	RiskJobs       Kind = "jobs"        // a command under corosyncctl lock would be killed
+	RiskFencing    Kind = "fencing"     // a node that may still run resources would never be fenced
+	RiskReplace    Kind = "replace"     // the node would give up the cluster that it has
+	RiskMTU        Kind = "mtu"         // a new node would lower the MTU of the cluster
+)
+
+// Risks lists all kinds.
+var Risks = []Kind{
+	RiskData, RiskEncryption, RiskFencing, RiskIdentity, RiskJobs, RiskLint, RiskMember, RiskMTU, RiskOverlap, RiskOverwrite,
+	RiskQuorum, RiskReplace, RiskSplitBrain, RiskTimeout, RiskVotes, RiskWatchdog,
+}
+
+// Hazard is a risk that a file has on one machine. A change is blamed only for a Key that the previous file lacks.
+type Hazard struct {
+	Key string
+	Finding
+}
+
+// The keys of the hazards that have further rules.
+const (
+	// HazardSlowDetection is also blamed on a change that lengthens the timeouts.
+	HazardSlowDetection = "watchdog-short"
+	// HazardPair is blamed only on a cluster that shrinks, because each new cluster passes through two nodes.
+	HazardPair = "pair"
 )
 
 // Finding is an error, a risk or a warning.
@@ -103,6 +138,8 @@ type Plan struct {
 	Restart []string `json:"restart,omitempty"`
 	// Dropped lists the members that the new file omits. The change is refused until they have left; see OpRetire.
 	Dropped []uint32 `json:"dropped,omitempty"`
+	// Kept, for OpRetire, lists where the node will put its state.
+	Kept []string `json:"kept,omitempty"`
 	// Before and After are nil without votequorum.
 	Before *Votes `json:"before,omitempty"`
 	After  *Votes `json:"after,omitempty"`
@@ -131,6 +168,8 @@ type State struct {
 	Obstacle string `json:"obstacle,omitempty"`
 	// Behind says why this node cannot catch up with a newer revision, and how to proceed.
 	Behind string `json:"behind,omitempty"`
+	// WatchdogOnly says that the node is fenced by sbd without a disk, which two_node would defeat.
+	WatchdogOnly bool `json:"watchdog_only,omitempty"`
 }
 
 // Node is an entry of the running nodelist.

@@ -20,6 +20,30 @@ func Get(text []byte, key string) (string, bool) {
 	return e.Value, ok && !e.Section
 }
 
+// Setting is a key with a value.
+type Setting struct{ Key, Value string }
+
+// Settings returns all keys in file order. Those of a node have the form node.ID.KEY, so they do not depend on its position.
+func Settings(text []byte) (list []Setting) {
+	f, err := parse(text)
+	if err != nil {
+		return nil
+	}
+	nodes := map[string]string{}
+	for _, n := range f.nodes {
+		nodes[n.path] = "node." + n.value("nodeid")
+	}
+	for _, e := range f.entries {
+		if parent, name := split(e.path); nodes[parent] != "" {
+			e.path = join(nodes[parent], name)
+		}
+		if !e.Section {
+			list = append(list, Setting{e.path, e.Value})
+		}
+	}
+	return list
+}
+
 // Set changes the last occurrence of a key, or adds the key and any missing sections.
 func Set(text []byte, key, value string) ([]byte, error) {
 	f, path, err := resolve(text, key)

@@ -27,6 +27,11 @@ func (n Node) Key(name string) string { return n.path + "." + name }
 // String returns the node's name. As in Pacemaker, the default is the first address.
 func (n Node) String() string { return cmp.Or(n.Name, cmp.Or(n.Links[:]...)) }
 
+// Is reports whether the node has a name or ID.
+func (n Node) Is(nameOrID string) bool {
+	return strings.EqualFold(n.String(), nameOrID) || n.ID != 0 && fmt.Sprint(n.ID) == nameOrID
+}
+
 // Nodes returns the nodelist in file order.
 func Nodes(text []byte) ([]Node, error) {
 	f, err := parse(text)
@@ -63,7 +68,7 @@ func Find(nodes []Node, nameOrID string) (Node, error) {
 	var names []string
 	for _, n := range nodes {
 		names = append(names, n.String())
-		if strings.EqualFold(n.String(), nameOrID) || n.ID != 0 && fmt.Sprint(n.ID) == nameOrID {
+		if n.Is(nameOrID) {
 			found = append(found, n)
 		}
 	}

@@ -24,7 +24,7 @@ func TestFormatVersion1(t *testing.T) {
 	must(t, err)
 	want := Record{1, 5, Revision{3, 0xab}, Revision{5, 0xcd}, "00ff", &Switch{
 		Crypto{"nss", "aes256", "sha256", []byte("old")}, Crypto{"nss", "aes128", "sha512", []byte("new")},
-	}}
+	}, nil}
 	if !reflect.DeepEqual(record, want) {
 		t.Errorf("the record is %+v", record)
 	}
@@ -37,7 +37,7 @@ func TestFormatVersion1(t *testing.T) {
 func TestDamagedFilesAreNamed(t *testing.T) {
 	for content, want := range map[string]string{`{"vers`: "is damaged", `{"version":2}`: "format version 2"} {
 		s := Store{Disk: OS{}, StateDir: t.TempDir()}
-		for _, path := range []string{s.recordPath(), s.historyPath("0000000001-1.json"), s.historyPath("README")} {
+		for _, path := range []string{s.RecordPath(), s.historyPath("0000000001-1.json"), s.historyPath("README")} {
 			must(t, s.Disk.Create(path, []byte(content), ""))
 		}
 		if _, err := s.Load(); err == nil || !strings.Contains(err.Error(), want) {
@@ -61,10 +61,10 @@ func TestInstallKeepsLinksModesAndLateEdits(t *testing.T) {
 	must(t, s.Stage(c))
 	must(t, os.WriteFile(target, []byte("# late\n"), 0o600))
 	must(t, s.Install(c))
-	for path, mode := range map[string]os.FileMode{target: 0o644, s.KeyFile: 0o400, s.recordPath(): 0o600} {
+	for path, mode := range map[string]os.FileMode{target: 0o644, s.KeyFile: 0o400, s.RecordPath(): 0o600} {
 		info, err := os.Lstat(path)
 		must(t, err)
-		if data, _ := os.ReadFile(path); info.Mode() != mode || path != s.recordPath() && string(data) != "# new\n" {
+		if data, _ := os.ReadFile(path); info.Mode() != mode || path != s.RecordPath() && string(data) != "# new\n" {
 			t.Errorf("%s has mode %v and %q", path, info.Mode(), data)
 		}
 	}

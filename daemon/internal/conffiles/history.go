@@ -165,6 +165,34 @@ func (s Store) History(running []byte, now time.Time, withText string) ([]confap
 	return entries, nil
 }
 
+// Committed returns the entry of a revision as its transaction wrote it, or an empty one. Manual edits keep the revision.
+func (s Store) Committed(r Revision) confapi.Entry {
+	names, _ := s.entryNames() // without a history, there is no such entry
+	for _, name := range slices.Backward(names) {
+		if number, _, _ := strings.Cut(name.id, "."); number != strconv.FormatUint(r.Number, 10) {
+			continue
+		}
+		if e := s.readEntry(name); RevisionOf(e.Text) == r && e.Summary != summaryLoaded && e.Summary != summaryReplaced {
+			return e
+		}
+	}
+	return confapi.Entry{}
+}
+
+// Admit records that a file which a member has handed over is a committed revision. The daemon must be stopped.
+func (s Store) Admit(e confapi.Entry) error {
+	record, _ := s.Load() // a damaged one is replaced
+	revision := RevisionOf(e.Text)
+	if revision == (Revision{}) {
+		return nil
+	}
+	e.Applied = true
+	if err := s.add(&e); err != nil {
+		return err
+	}
+	return s.Save(Record{Promised: max(record.Promised, revision.Number), Installed: revision, Staged: revision})
+}
+
 // Latest returns the newest entry, or an empty one.
 func (s Store) Latest() confapi.Entry {
 	if names, _ := s.entryNames(); len(names) > 0 {

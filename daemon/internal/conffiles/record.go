@@ -23,6 +23,15 @@ type Record struct {
 	StagedKey string   `json:"staged_key,omitempty"`
 	// Switch is set until all nodes are known to agree on the result.
 	Switch *Switch `json:"switch,omitempty"`
+	// Superseded is set once the node knows of a quorate ring with a later revision.
+	Superseded *Superseded `json:"superseded,omitempty"`
+}
+
+// Superseded applies as long as the node has the file that it had then.
+type Superseded struct {
+	By       Revision `json:"by"`
+	Revision Revision `json:"revision"`
+	Digest   string   `json:"digest"`
 }
 
 // Switch is a change of the key or the algorithms.
@@ -39,12 +48,13 @@ type Crypto struct {
 	Key    []byte `json:"key"`
 }
 
-func (s Store) recordPath() string { return filepath.Join(s.StateDir, "config", "record.json") }
+// RecordPath returns the file of the record.
+func (s Store) RecordPath() string { return filepath.Join(s.StateDir, "config", "record.json") }
 
 // Load returns the record, which is empty before the first transaction.
 func (s Store) Load() (Record, error) {
 	var r Record
-	if err := s.readJSON(s.recordPath(), &r, &r.Version); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := s.readJSON(s.RecordPath(), &r, &r.Version); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return Record{}, err
 	}
 	return r, nil
@@ -69,12 +79,12 @@ func (s Store) Save(r Record) error {
 	if err := s.stageRecord(r); err != nil {
 		return err
 	}
-	return s.Disk.Rename(s.recordPath()+stagedSuffix, s.recordPath())
+	return s.Disk.Rename(s.RecordPath()+stagedSuffix, s.RecordPath())
 }
 
 func (s Store) stageRecord(r Record) error {
 	r.Version = formatVersion
-	return s.createJSON(s.recordPath()+stagedSuffix, r)
+	return s.createJSON(s.RecordPath()+stagedSuffix, r)
 }
 
 func (s Store) createJSON(path string, v any) error {

@@ -1,10 +1,12 @@
 package conffiles
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
@@ -90,7 +92,7 @@ func (s Store) stageState(c *Change) error {
 		return err
 	}
 	after := c.Record
-	after.Installed = after.Staged
+	after.Installed, after.Superseded = after.Staged, nil
 	return s.stageRecord(after)
 }
 
@@ -101,7 +103,7 @@ func (s Store) Install(c *Change) error {
 	if c.Key != nil {
 		paths = append(paths, s.Disk.Resolve(s.KeyFile))
 	}
-	for _, path := range append(paths, s.recordPath()) {
+	for _, path := range append(paths, s.RecordPath()) {
 		if err := s.Disk.Rename(path+stagedSuffix, path); err != nil {
 			return err
 		}
@@ -111,7 +113,7 @@ func (s Store) Install(c *Change) error {
 
 // Discard removes the staged files. The next Stage replaces any that remain.
 func (s Store) Discard() {
-	for _, path := range []string{s.Conf, s.KeyFile, s.recordPath()} {
+	for _, path := range []string{s.Conf, s.KeyFile, s.RecordPath()} {
 		if path != "" {
 			_ = s.Disk.Remove(s.Disk.Resolve(path) + stagedSuffix)
 		}
@@ -124,8 +126,25 @@ func (s Store) Retire() error {
 	if err := s.Disk.Rename(s.Conf, s.Conf+".removed"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	for _, path := range []string{s.KeyFile, s.recordPath(), confapi.EnablePath(s.Conf)} {
+	for _, path := range append(s.keyCopies(), s.KeyFile, s.RecordPath(), confapi.EnablePath(s.Conf)) {
 		_ = s.Disk.Remove(path) // the node must stop in any case, and only a rotation revokes its key
 	}
 	return nil
+}
+
+// keyCopies returns the files that a repeated join has left beside the key file, and that have the same key.
+func (s Store) keyCopies() (paths []string) {
+	key, err := s.Disk.ReadFile(s.KeyFile)
+	if err != nil {
+		return nil
+	}
+	names, _ := s.Disk.List(filepath.Dir(s.KeyFile))
+	for _, name := range names {
+		if path := filepath.Join(filepath.Dir(s.KeyFile), name); strings.HasPrefix(path, s.KeyFile+".before.") {
+			if other, _ := s.Disk.ReadFile(path); bytes.Equal(other, key) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
 }

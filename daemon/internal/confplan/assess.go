@@ -60,11 +60,13 @@ func Assess(d Daemon, base, file *File) Assessment {
 	a.Next = next
 	a.nodes()
 	a.encryption()
+	a.riskyKeys()
 	if Find(next, a.running.NodeID) != nil {
 		a.Restart = file.Candidate.NeedRestart(d.Keys(), a.running)
 		a.votes(keys)
 		a.links()
 		a.nextStart()
+		a.hazards()
 	}
 	return a.Assessment
 }

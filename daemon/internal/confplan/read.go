@@ -5,6 +5,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/daemon/internal/conflint"
 )
@@ -17,6 +18,8 @@ type Machine struct {
 	Reader config.ReadFunc
 	// CheckStart, optional, returns the health findings of a valid configuration, or the error of a start.
 	CheckStart func(*config.Config, *icmap.Map) (findings []string, err error)
+	// Hazards, optional, returns the risks that such a configuration has on this machine.
+	Hazards func(*config.Config, *icmap.Map) []confapi.Hazard
 }
 
 // File is a text as this machine reads it.
@@ -26,6 +29,8 @@ type File struct {
 	AtStart  *config.Config
 	StartErr error
 
+	text     []byte
+	hazards  []confapi.Hazard
 	lint     []conflint.Problem
 	findings []string
 	local    []netip.Addr
@@ -57,7 +62,7 @@ func (m Machine) Prepare(text, key []byte) *config.Candidate {
 
 // Read is Prepare with the checks of corosync -t.
 func (m Machine) Read(text, key []byte) *File {
-	f := &File{Candidate: m.Prepare(text, key)}
+	f := &File{Candidate: m.Prepare(text, key), text: text}
 	f.StartErr = m.start(f, m.with(text, key))
 	f.lint = conflint.Check(m.Path, text, f.AtStart)
 	f.local, _ = m.Env.InterfaceAddrs() // without them, the trial finds a wrong address
@@ -80,6 +85,9 @@ func (m Machine) start(f *File, env config.Env) error {
 	f.AtStart, c.Path = c, m.Path
 	if err = c.Validate(keys); err == nil && m.CheckStart != nil {
 		f.findings, err = m.CheckStart(c, keys)
+	}
+	if err == nil && m.Hazards != nil {
+		f.hazards = m.Hazards(c, keys)
 	}
 	return err
 }

@@ -14,7 +14,7 @@ import (
 
 const rejoin = "run 'corosyncctl invite' on a member, and the command that it prints on this node"
 
-var errReplaced = errors.New("corosync.conf was replaced by an older file on this node; run 'corosyncctl config apply --force' with the file that all nodes are to use")
+var errReplaced = errors.New("corosync.conf was replaced by an older file on this node; run 'corosyncctl config apply --accept overwrite' with the file that all nodes are to use")
 
 // lag is the last failure to catch up.
 type lag struct {
@@ -133,4 +133,5 @@ func (s *Sync) activate(file *confplan.File) {
 	}
 	s.env.Log.Noticef("Caught up with configuration revision %d", s.record.Installed.Number)
 	s.forgetPeers()
+	s.announce(s.env.Ring().Seq, s.env.Members())
 }

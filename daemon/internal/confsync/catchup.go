@@ -1,6 +1,7 @@
 package confsync
 
 import (
+	"bytes"
 	"encoding/json"
 	"time"
 
@@ -33,6 +34,7 @@ type peer struct {
 	ring      uint64
 	backoff   time.Duration
 	queryAt   clock.Instant
+	notifyAt  clock.Instant
 }
 
 type download struct {
@@ -56,6 +58,7 @@ func (s *Sync) forgetPeers() {
 
 func (s *Sync) unicast(to totem.NodeID, m direct) {
 	m.Revision, m.Ring, m.Changing = s.running().revision, s.env.Ring().Seq, !s.idle()
+	m.UUID, m.Uncommitted = s.running().uuid, !s.committed()
 	if s.env.Quorate() && !s.isMember(to) {
 		m.Members = s.env.Members()
 	}
@@ -98,6 +101,7 @@ func (s *Sync) queryPeers() (agreed bool) {
 			continue
 		}
 		agreed = false
+		s.notify(id, p)
 		if status, _ := s.env.NodeStatus(id); !status.Reachable && !s.isMember(id) {
 			p.backoff, p.queryAt = 0, 0
 		} else if !now.Before(p.queryAt) {
@@ -125,6 +129,9 @@ func (s *Sync) Receive(from totem.NodeID, body []byte) {
 	if s.retired || s.obstacle() != nil || json.Unmarshal(body, &m) != nil {
 		return
 	}
+	if own := s.running().uuid; own != "" && m.UUID != "" && own != m.UUID && !s.isMember(from) {
+		return
+	}
 	s.isolateIfOutdated(&m)
 	if m.Query {
 		s.unicast(from, direct{})
@@ -138,7 +145,7 @@ func (s *Sync) Receive(from totem.NodeID, body []byte) {
 		s.serve(from, *m.Fetch)
 	}
 	switch d := s.download; {
-	case !m.Revision.After(s.running().revision):
+	case m.Uncommitted || !m.Revision.After(s.running().revision):
 	case d == nil || m.Revision.After(d.revision):
 		s.startDownload(from, m.Revision)
 	case m.Chunk != nil && from == d.from && m.Revision == d.revision && m.Chunk.Offset == len(d.text):
@@ -146,18 +153,25 @@ func (s *Sync) Receive(from totem.NodeID, body []byte) {
 	}
 }
 
+// serve sends the file as it was committed, without later edits. Only if the history lacks it, the running file stands in.
 func (s *Sync) serve(to totem.NodeID, offset int) {
 	f := s.running()
-	if offset < 0 || offset >= len(f.text) {
+	c := &chunk{Offset: offset, Digest: f.digest, Key: fingerprint(s.env.Config().Crypto.Key), Entry: s.latest}
+	switch {
+	case s.unfinished():
+		c.Key, c.Entry = s.record.StagedKey, confapi.Entry{}
+	case !s.committed():
 		return
 	}
-	c := &chunk{Offset: offset, Size: len(f.text), Digest: f.digest, Key: fingerprint(s.env.Config().Crypto.Key)}
-	if f.revision == s.record.Installed {
-		c.Entry = s.latest
-	} else if s.unfinished() {
-		c.Key = s.record.StagedKey
+	if c.Entry.Text == nil {
+		c.Entry = confapi.Entry{Time: s.env.Wall(), Summary: "received from " + s.name(s.self), Text: f.text}
+	} else if !bytes.Equal(c.Entry.Text, f.text) {
+		c.Digest = conffiles.Digest(c.Entry.Text)
 	}
-	c.Entry.Text = f.text[offset:min(offset+chunkBytes, len(f.text))]
+	if c.Size = len(c.Entry.Text); offset < 0 || offset >= c.Size {
+		return
+	}
+	c.Entry.Text = c.Entry.Text[offset:min(offset+chunkBytes, c.Size)]
 	s.unicast(to, direct{Chunk: c})
 }
 
@@ -178,7 +192,7 @@ func (s *Sync) fetch() { s.unicast(s.download.from, direct{Fetch: new(len(s.down
 
 func (s *Sync) receiveChunk(c *chunk) {
 	d := s.download
-	if c.Size > confapi.MaxText || len(c.Entry.Text) == 0 {
+	if c.Size > confapi.MaxText || len(c.Entry.Text) == 0 || c.Entry.Time.IsZero() { // release 0.4.0 sends an uncommitted file without a time
 		return
 	}
 	d.text, d.deadline = append(d.text, c.Entry.Text...), s.env.Turns.Now().Add(maxBackoff)
@@ -189,9 +203,6 @@ func (s *Sync) receiveChunk(c *chunk) {
 	s.download = nil
 	if conffiles.Digest(d.text) != c.Digest || conffiles.RevisionOf(d.text) != d.revision {
 		return // the peer has reloaded meanwhile
-	}
-	if c.Entry.Time.IsZero() {
-		c.Entry = confapi.Entry{Time: s.env.Wall(), Summary: "received from " + s.name(d.from)}
 	}
 	c.Entry.Text = d.text
 	s.adopt(c.Entry, c.Key)

@@ -84,7 +84,7 @@ func TestPeersDoNotUndoAManualChange(t *testing.T) {
 	c.stop(n3)
 	n3.files[confPath] = manual
 	n3.boot()
-	if c.expectNoLoss(); !bytes.Equal(n3.text(), manual) || !strings.Contains(n3.state().Behind, "config apply --force") {
+	if c.expectNoLoss(); !bytes.Equal(n3.text(), manual) || !strings.Contains(n3.state().Behind, "config apply --accept overwrite") {
 		t.Fatalf("n3 reports %q", n3.state().Behind)
 	}
 	n1.expect(n1.setting("a.b=d"), confapi.NeedsForce, "differs from the file of n1")

@@ -24,6 +24,9 @@ func (s *Sync) decide(t *transaction, checks reports) {
 	if s.requested(s.self, t.id) {
 		s.client.response = response
 	}
+	if response.Outcome == "" && s.planStep(t, checks) {
+		response.Outcome = confapi.Busy
+	}
 	if response.Outcome != "" || t.Op == confapi.OpRetire {
 		s.report(t, report{Abort: response.Outcome})
 		return
@@ -50,7 +53,7 @@ func (s *Sync) decide(t *transaction, checks reports) {
 func (s *Sync) verdict(t *transaction, checks reports) confapi.Response {
 	if len(s.errorsOf(t, checks)) == 0 && t.Op != confapi.OpRetire {
 		for _, id := range t.members {
-			if checks[id].Check.Revision.After(s.newest()) && s.Behind() == "" {
+			if c := &checks[id].Check; c.Revision.After(s.newest()) && !c.Uncommitted && s.Behind() == "" {
 				return failure(confapi.Busy, "%s has a newer configuration, which this node is about to fetch", s.name(id))
 			}
 		}
@@ -79,15 +82,20 @@ func (s *Sync) plan(t *transaction, checks reports) *confapi.Plan {
 	plan := checks[s.self].Check.Plan
 	plan.Risks = s.merge(t, checks, func(r *report) []confapi.Finding { return r.Check.Plan.Risks })
 	plan.Warnings = truncate(s.merge(t, checks, func(r *report) []confapi.Finding { return r.Check.Plan.Warnings }))
-	plan.Restart = nil
+	plan.Restart, plan.Kept = nil, nil
 	for _, r := range checks {
 		plan.Restart = append(plan.Restart, r.Check.Plan.Restart...)
+		plan.Kept = append(plan.Kept, r.Check.Plan.Kept...)
 	}
 	slices.Sort(plan.Restart)
 	plan.Restart = slices.Compact(plan.Restart)
 	if !s.env.Quorate() {
 		const text = "this partition has no quorum, so other nodes may be running with another configuration; make sure that they are off"
 		plan.Risks = slices.Insert(plan.Risks, 0, confapi.Finding{Kind: confapi.RiskQuorum, Text: text})
+	} else if t.split.impossible {
+		const text = "a majority of the old votes and one of the new need not share a node, so an interruption could leave two quorums; " +
+			"add or change one vote at a time"
+		plan.Risks = append(plan.Risks, confapi.Finding{Kind: confapi.RiskOverlap, Text: text})
 	}
 	return &plan
 }
@@ -98,13 +106,13 @@ func (r *report) overwrites(text string) {
 
 // compareFiles finds the members whose file the administrator has not seen.
 func (s *Sync) compareFiles(t *transaction, checks reports) {
-	const advice = "; --force replaces it, and keeps it in that node's history; to use it everywhere instead, run 'corosyncctl config apply --force' with it there"
+	const advice = "; it would be replaced, and kept in that node's history; to use it everywhere instead, run 'corosyncctl config apply --accept overwrite' with it there"
 	seen := []string{t.Base, conffiles.Digest(t.Text)}
 	for _, r := range checks {
 		switch c := &r.Check; {
 		case c.OnDisk != c.Running && !slices.Contains(seen, c.OnDisk):
 			r.overwrites("corosync.conf has been edited since it was loaded" + advice)
-		case s.running().revision.After(c.Newest): // the member has only missed a transaction
+		case s.running().revision.After(c.Newest) && s.committed(): // the member has only missed a transaction
 		case !slices.Contains(seen, c.Running):
 			r.overwrites("corosync.conf differs from the file of " + s.name(s.self) + advice)
 		}
@@ -131,15 +139,24 @@ func (s *Sync) compareKeys(t *transaction, checks reports) {
 
 // unchanged reports whether the members have the file, and no absent node can have a revision that would replace it.
 func (s *Sync) unchanged(t *transaction, checks reports) bool {
-	digest, key, revision := conffiles.Digest(t.Text), fingerprint(s.env.Config().Crypto.Key), s.running().revision
-	complete := len(t.members) >= len(s.env.Config().Nodes)
+	digest, key := conffiles.Digest(t.Text), fingerprint(s.env.Config().Crypto.Key)
 	for _, r := range checks {
-		c := &r.Check
-		if c.Running != digest || c.OnDisk != digest || c.Key != key || c.Revision != revision || !complete && c.Promised > revision.Number {
+		if c := &r.Check; c.Running != digest || c.OnDisk != digest || c.Key != key {
 			return false
 		}
 	}
-	return s.env.Quorate()
+	return s.settled(t, checks) && s.env.Quorate()
+}
+
+// settled reports whether the members have one revision, and no absent node can have a later one.
+func (s *Sync) settled(t *transaction, checks reports) bool {
+	revision, complete := s.running().revision, len(t.members) >= len(s.env.Config().Nodes)
+	for _, r := range checks {
+		if r.Check.Revision != revision || !complete && r.Check.Promised > revision.Number {
+			return false
+		}
+	}
+	return true
 }
 
 func (s *Sync) errorsOf(t *transaction, all reports) []confapi.Finding {

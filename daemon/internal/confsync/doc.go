@@ -6,6 +6,8 @@
 //	member.go     what each member does in them; trial.go is the trial of the network settings
 //	decide.go     the coordinator's decision
 //	catchup.go    revisions and files exchanged outside the ring; adopt.go installs them
+//	steps.go      splits a change of votes, so that old and new majorities overlap
+//	veto.go       denies quorum to a node or ring whose votes are out of date
 //	isolate.go    keeps a node with an old nodelist from displacing members
 //	transport.go  the settings and keys that the transport uses; seal.go transfers a new key
 //

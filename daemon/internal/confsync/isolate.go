@@ -19,7 +19,7 @@ type isolation struct {
 }
 
 func (s *Sync) isolateIfOutdated(m *direct) {
-	if !m.Revision.After(s.running().revision) || s.env.Quorate() {
+	if m.Uncommitted || !m.Revision.After(s.running().revision) || s.env.Quorate() {
 		return
 	}
 	unknown := slices.IndexFunc(m.Members, func(id totem.NodeID) bool { return confplan.Find(s.env.Config(), uint32(id)) == nil })

@@ -36,6 +36,8 @@ type inspection struct {
 	onDisk     string
 	key        string
 	private    hpke.PrivateKey
+	kept       []string
+	split      split
 }
 
 func (in *inspection) read(m confplan.Machine, store conffiles.Store, running []byte, p *proposal) (err error) {
@@ -68,8 +70,16 @@ func (s *Sync) check(t *transaction) {
 	t.store = s.store()
 	var in inspection
 	running := s.running().text
-	s.write(func() error { return in.read(s.env.Machine, t.store, running, t.proposal) }, func(err error) {
-		s.enabled = in.enabled
+	s.write(func() error {
+		switch {
+		case t.Op == confapi.OpChange && t.coordinator == s.self:
+			in.split = splitChange(running, t.Text, t.members)
+		case t.Op == confapi.OpRetire && t.Node == uint32(s.self) && s.env.Kept != nil:
+			in.kept = s.env.Kept()
+		}
+		return in.read(s.env.Machine, t.store, running, t.proposal)
+	}, func(err error) {
+		s.enabled, t.split = in.enabled, in.split
 		var r report
 		switch {
 		case s.retired:
@@ -78,6 +88,7 @@ func (s *Sync) check(t *transaction) {
 			r.Errors = []string{err.Error()}
 		case t.Op == confapi.OpRetire:
 			r = s.checkRetirement(t)
+			r.Check.Plan.Kept = in.kept
 		default:
 			r = s.assess(t, &in)
 		}
@@ -89,7 +100,7 @@ func (s *Sync) check(t *transaction) {
 func (s *Sync) assess(t *transaction, in *inspection) report {
 	a, f := confplan.Assess(s.env.Daemon, in.base, in.file), s.running()
 	c := check{
-		Plan: a.Plan, Revision: f.revision, Newest: s.newest(), Promised: s.record.Promised,
+		Plan: a.Plan, Revision: f.revision, Newest: s.newest(), Promised: s.promised(), Uncommitted: !s.committed(),
 		ConfigVersion: s.env.Config().Totem.ConfigVersion, Running: f.digest, OnDisk: in.onDisk, Key: in.key,
 	}
 	if t.private = in.private; t.private != nil {
@@ -167,6 +178,7 @@ func (s *Sync) commit(t *transaction) {
 	if !t.confirmed {
 		return // only a forged report leads here
 	}
+	s.standing.opinions = nil
 	applyErr := s.apply(t.candidate, true)
 	s.env.Log.Noticef("Configuration revision %d, requested on %s: %q", t.decision.Number, s.name(t.coordinator), t.Summary)
 	s.installing = true
@@ -187,7 +199,7 @@ func (s *Sync) commit(t *transaction) {
 }
 
 func (s *Sync) installed(c *conffiles.Change) {
-	s.record.Installed, s.latest = c.Record.Staged, c.Entry
+	s.record.Installed, s.record.Superseded, s.latest = c.Record.Staged, nil, c.Entry
 }
 
 // undo removes what a transaction has staged. The new key stays usable if another member may have committed it.

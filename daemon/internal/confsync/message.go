@@ -1,6 +1,7 @@
 package confsync
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 
@@ -21,7 +22,7 @@ const (
 	roundInstall
 )
 
-// ordered is the body of an ordered message. One of its last three fields is set.
+// ordered is the body of an ordered message. One of its last four fields is set.
 type ordered struct {
 	Ring     uint64    `json:"ring"` // a transaction does not outlive its ring
 	ID       uint32    `json:"id"`
@@ -29,6 +30,7 @@ type ordered struct {
 	Proposal *proposal `json:"proposal,omitempty"`
 	Report   *report   `json:"report,omitempty"`
 	Timeout  bool      `json:"timeout,omitempty"`
+	Opinion  *opinion  `json:"opinion,omitempty"`
 }
 
 type proposal struct {
@@ -54,6 +56,7 @@ type check struct {
 	Newest        conffiles.Revision `json:"newest"`
 	Promised      uint64             `json:"promised"`
 	ConfigVersion uint64             `json:"config_version"`
+	Uncommitted   bool               `json:"uncommitted,omitempty"` // see direct
 	// Running and OnDisk are digests of files.
 	Running string `json:"running"`
 	OnDisk  string `json:"on_disk"`
@@ -74,6 +77,9 @@ type decision struct {
 type direct struct {
 	Revision conffiles.Revision `json:"revision"`
 	Ring     uint64             `json:"ring"`
+	UUID     string             `json:"uuid,omitempty"`
+	// Uncommitted says that no transaction has given the sender this revision, so it does not pass it on.
+	Uncommitted bool `json:"uncommitted,omitempty"`
 	// Changing says that the sender's files are being replaced, so its revision may not last.
 	Changing bool `json:"changing,omitempty"`
 	// Members is the sender's ring, if that is quorate without the receiver.
@@ -102,7 +108,7 @@ func encode(v any) []byte {
 const queueRetry = 5 * time.Millisecond
 
 func (s *Sync) multicast(m *ordered) {
-	m.Ring = s.env.Ring().Seq
+	m.Ring = cmp.Or(m.Ring, s.env.Ring().Seq)
 	if s.outbox = append(s.outbox, encode(m)); len(s.outbox) == 1 {
 		s.flush()
 	}

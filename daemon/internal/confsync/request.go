@@ -22,6 +22,8 @@ type client struct {
 	id       uint32
 	response confapi.Response
 	respond  func(confapi.Response)
+	// first, unless nil, is the request that must succeed before this one is proposed again.
+	request, first *confapi.Request
 }
 
 func failure(outcome confapi.Outcome, format string, args ...any) confapi.Response {
@@ -50,14 +52,17 @@ func (s *Sync) Request(body []byte, reply func([]byte)) {
 
 func (s *Sync) state(withKey bool, respond func(confapi.Response)) {
 	store := s.store()
-	var enabled bool
+	var enabled, watchdogOnly bool
 	var obstacle error
-	s.env.Offload(func() { enabled, obstacle = store.Enabled(), store.Obstacle() }, func() {
+	s.env.Offload(func() {
+		enabled, obstacle = store.Enabled(), store.Obstacle()
+		watchdogOnly = s.env.WatchdogOnly != nil && s.env.WatchdogOnly()
+	}, func() {
 		s.enabled = enabled
 		c, f := s.env.Config(), s.running()
 		state := &confapi.State{
 			NodeID: c.NodeID, Path: c.Path, KeyPath: f.keyFile, Digest: f.digest, Revision: f.revision.Number,
-			Quorate: s.env.Quorate(), Enabled: enabled, Behind: s.Behind(),
+			Quorate: s.env.Quorate(), Enabled: enabled, Behind: cmp.Or(s.Behind(), s.Outdated()), WatchdogOnly: watchdogOnly,
 		}
 		if len(f.text) <= confapi.MaxText {
 			state.Text = f.text
@@ -120,7 +125,7 @@ func (s *Sync) propose(req *confapi.Request, respond func(confapi.Response)) {
 		respond(s.busyWith(s.txn.coordinator))
 	default:
 		req.Summary = strings.ToValidUTF8(req.Summary[:min(len(req.Summary), maxSummary)], "")
-		s.client = &client{id: s.env.Random(), respond: respond}
+		s.client = &client{id: s.env.Random(), respond: respond, request: req}
 		s.multicast(&ordered{ID: s.client.id, Proposal: &proposal{*req, s.env.Wall()}})
 	}
 }
@@ -132,7 +137,10 @@ func (s *Sync) busyWith(coordinator totem.NodeID) confapi.Response {
 // answer completes the local request.
 func (s *Sync) answer(r confapi.Response) {
 	c := s.client
-	s.client = nil
+	if s.client = nil; c.first != nil {
+		s.takeStep(c)
+		return
+	}
 	r.Plan, r.Errors = c.response.Plan, append(c.response.Errors, r.Errors...)
 	c.respond(r)
 }

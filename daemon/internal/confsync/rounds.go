@@ -33,6 +33,7 @@ type transaction struct {
 
 	timeout   clock.Timer
 	valid     bool // this member has found no error
+	split     split
 	private   hpke.PrivateKey
 	candidate *config.Candidate
 	next      *config.Config
@@ -54,6 +55,8 @@ func (s *Sync) Deliver(from totem.NodeID, body []byte) {
 		return
 	}
 	switch t := s.txn; {
+	case m.Opinion != nil:
+		s.takeOpinion(from, *m.Opinion)
 	case m.Proposal != nil && t == nil:
 		s.txn = &transaction{proposal: m.Proposal, id: m.ID, coordinator: from, members: slices.Clone(s.env.Members())}
 		s.enter(s.txn, roundHello)
@@ -174,6 +177,10 @@ func (s *Sync) Confchg(c *totem.Configuration) {
 	}
 	s.outbox = nil
 	s.forgetPeers()
+	if c.Type == totem.RegularConfiguration {
+		s.standing.opinions = nil
+		s.announce(c.Ring.Seq, c.Members)
+	}
 }
 
 func (s *Sync) end(t *transaction, r confapi.Response) {

@@ -22,7 +22,7 @@ const (
 
 // TestSearch runs random changes on whole daemons, under crashes, partitions and failing disks. In the end, all listed
 // nodes must have one configuration and one key. It must contain every change that was reported as done, and none
-// that was reported as failed. Every start must succeed.
+// that was reported as failed. Every start must succeed, and two partitions must never have quorum at once.
 func TestSearch(t *testing.T) {
 	counts := map[string]int{}
 	seed.Each(t, 1, 15, func(t *testing.T, number uint64) {
@@ -110,7 +110,7 @@ func (s *search) change(h *host, state *confapi.State) func() {
 	marker := fmt.Sprintf("application.change%d", len(s.outcomes))
 	s.outcomes[marker] = confapi.Uncertain
 	req := confapi.Request{Op: confapi.OpChange, Base: state.Digest, Text: s.edit(state.Text, marker+"=yes"), Accept: []confapi.Kind{confapi.RiskVotes}}
-	switch s.rnd.IntN(9) {
+	switch s.rnd.IntN(12) {
 	case 0, 1:
 		req.Op = confapi.OpRotate
 	case 2:
@@ -123,6 +123,11 @@ func (s *search) change(h *host, state *confapi.State) func() {
 		req.Summary, req.Text = "link", s.edit(req.Text, s.toggleLink(req.Text)...)
 	case 5, 6, 7:
 		s.changeNode(&req, state)
+	case 8, 9, 10:
+		for range 1 + s.rnd.IntN(2) {
+			setting := fmt.Sprintf("node.n%d.quorum_votes=%d", 1+s.rnd.IntN(permanentHosts), 1+s.rnd.IntN(1<<s.rnd.IntN(4)))
+			req.Summary, req.Text = req.Summary+setting+" ", s.edit(req.Text, setting)
+		}
 	}
 	s.logf("%v requests %s %s (%s)", h, req.Op, req.Summary, marker)
 	k := h.send(req)

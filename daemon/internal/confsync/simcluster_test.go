@@ -30,6 +30,8 @@ type cluster struct {
 	hosts   []*host
 	losses  []string
 	timeout time.Duration // of converge
+
+	permitsTwoQuorums bool
 }
 
 func newCluster(t *testing.T, number uint64, nodes int, settings ...string) *cluster {

@@ -12,11 +12,13 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop/simloop"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/node"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/lcr/handover"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/seed"
@@ -68,6 +70,8 @@ func (h *host) text() []byte { return h.files[confPath] }
 
 func (h *host) provision(text, key []byte) {
 	h.files = map[string][]byte{confPath: text, keyPath: key, confapi.EnablePath(confPath): nil}
+	h.crashIn, h.crashed, h.full = 0, false, false
+	h.c.must(conffiles.Store{Disk: &h.disk, StateDir: config.DefaultStateDir}.Admit(confapi.Entry{Time: h.c.wall(), Text: text}))
 }
 
 func (h *host) env() node.Env {
@@ -128,7 +132,26 @@ func (h *host) watch() {
 			}
 		}
 		last = q
+		h.c.checkOneQuorum(h, q)
 	})
+}
+
+// checkOneQuorum fails if a node gains quorum in a ring that shares no member with the ring of another quorate node. A ring that
+// has yet to notice a partition still lists the nodes that it has lost, and a paused daemon serves no client.
+func (c *cluster) checkOneQuorum(h *host, q service.QuorumState) {
+	if !q.Quorate || !h.node.Router().Ready() && len(q.Members) == 0 || c.permitsTwoQuorums {
+		return
+	}
+	for _, other := range c.hosts {
+		if other == h || !other.up() || other.loop.Paused() || !other.node.Router().Ready() {
+			continue
+		}
+		theirs := other.node.Router().Quorum()
+		if theirs.Quorate && !slices.ContainsFunc(q.Members, func(id totem.NodeID) bool { return slices.Contains(theirs.Members, id) }) {
+			c.t.Errorf("two quorums at %s: %v has %v at revision %v, and %v has %v at revision %v", c.wall().Format("04:05.000"),
+				h, q.Members, conffiles.RevisionOf(h.text()), other, theirs.Members, conffiles.RevisionOf(other.text()))
+		}
+	}
 }
 
 func (h *host) crash() {

@@ -8,6 +8,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/internal/confplan"
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -22,6 +23,10 @@ type Daemon interface {
 	// Multicast queues an ordered message; false if the queue is full. Unicast may lose its message.
 	Multicast(body []byte) bool
 	Unicast(to totem.NodeID, body []byte)
+	// Notify sends a datagram that a node accepts even if its nodelist lacks this one.
+	Notify(to totem.NodeID, body []byte)
+	// Reconsider makes votequorum ask Sync.Veto again.
+	Reconsider()
 	// Isolate stops or resumes all traffic except that of Unicast.
 	Isolate(bool)
 	// AwaitToken calls fn after the next visit of the token.
@@ -52,8 +57,12 @@ type Env struct {
 	Machine confplan.Machine
 	// Foreign is set if the daemon reads another format than corosync.conf.
 	Foreign bool
-	Random  func() uint32
-	Wall    func() time.Time
+	// Kept, optional, returns where a removed node will put its state. It may block.
+	Kept func() []string
+	// WatchdogOnly, optional, is for confapi.State. It may block.
+	WatchdogOnly func() bool
+	Random       func() uint32
+	Wall         func() time.Time
 }
 
 // Sync is the part of one node.
@@ -65,21 +74,24 @@ type Sync struct {
 	record     conffiles.Record
 	recordErr  error
 	saveAlarm  clock.Alarm
-	latest     confapi.Entry // the author and summary of record.Installed
+	latest     confapi.Entry // of record.Installed; see committed
 	enabled    bool          // as of the last look at the disk
 	loading    bool
+	opened     bool // the record was read before the loop began
 	installing bool // a committed transaction is not on the disk yet
 	retired    bool
 
 	jobs      []func() // writes; the first is running
 	outbox    [][]byte // ordered messages for which the queue had no capacity
 	client    *client
+	stepping  bool // the next transaction of a split request is about to be proposed
 	txn       *transaction
 	postponed []func() // reloads
 
 	transport transportState
 	catchUp
 	isolation isolation
+	standing  standing
 }
 
 // runningFile is what follows from the text of the running configuration.
@@ -89,6 +101,7 @@ type runningFile struct {
 	revision conffiles.Revision
 	digest   string
 	keyFile  string
+	uuid     string
 }
 
 // New returns a Sync, which reads its record in the background.
@@ -106,7 +119,8 @@ func (s *Sync) running() *runningFile {
 	case len(c.Text) > confapi.MaxText: // parsing it would delay the loop
 		s.file = runningFile{of: c, text: c.Text}
 	default:
-		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text)}
+		uuid, _ := confedit.Get(c.Text, confapi.UUIDKey)
+		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text), uuid}
 	}
 	return &s.file
 }
@@ -133,12 +147,11 @@ func (s *Sync) load() {
 			store.Discard()
 		}
 		record, err = store.Load()
-		latest = store.Latest()
+		latest = store.Committed(record.Installed)
 	}, func() {
 		c.Text, s.file.of = text, nil
-		s.record, s.recordErr, s.enabled, s.loading = record, err, enabled, false
-		if conffiles.RevisionOf(latest.Text) == record.Installed {
-			s.latest = confapi.Entry{Time: latest.Time, Author: latest.Author, Summary: latest.Summary}
+		if s.enabled, s.latest, s.loading = enabled, latest, false; !s.opened {
+			s.record, s.recordErr = record, err
 		}
 		s.recover()
 		s.tick()
@@ -222,10 +235,18 @@ func (s *Sync) newest() conffiles.Revision {
 	return s.record.Installed
 }
 
+// committed reports whether a transaction has written the running revision. Anybody can raise the number in a file.
+func (s *Sync) committed() bool {
+	return s.running().revision == s.record.Installed || s.unfinished()
+}
+
 func (s *Sync) name(id totem.NodeID) string { return confplan.Name(s.env.Config(), uint32(id)) }
 
 // Following reports whether this node fetches newer revisions from its peers.
 func (s *Sync) Following() bool { return s.enabled && s.obstacle() == nil }
+
+// Retired reports whether this node has been removed from the cluster.
+func (s *Sync) Retired() bool { return s.retired }
 
 // Exclusive calls reload when no transaction is changing the files.
 func (s *Sync) Exclusive(reload func()) {
@@ -243,7 +264,7 @@ func (s *Sync) resumeReloads() {
 
 // Release prepares a live upgrade, and reports whether it can proceed. The successor reads all else from the disk.
 func (s *Sync) Release() bool {
-	if s.txn != nil || s.client != nil || s.adopting || len(s.jobs) > 0 || s.transport.due {
+	if s.txn != nil || s.client != nil || s.stepping || s.retired || s.adopting || len(s.jobs) > 0 || s.transport.due {
 		return false
 	}
 	s.dropAlternative() // the next tick restores it if the upgrade fails

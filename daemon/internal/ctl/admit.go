@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -17,8 +18,19 @@ import (
 // invitation is the inviter's state across attempts to join.
 type invitation struct {
 	listener *invite.Listener
-	// claim is that of the one machine that has received the key.
-	claim []byte
+	// cluster is the one that the invitation is for. The node may have entered another since.
+	cluster string
+	// claims are those of the machines that have received the key, and joined counts their successes.
+	claims [][]byte
+	joined uint
+}
+
+func clusterOf(text []byte) string {
+	return value(text, "totem.cluster_name") + " " + value(text, confapi.UUIDKey)
+}
+
+func (i *invitation) claimedBy(claim []byte) bool {
+	return slices.ContainsFunc(i.claims, func(c []byte) bool { return subtle.ConstantTimeCompare(c, claim) == 1 })
 }
 
 // admission is the inviter's side of one attempt.
@@ -35,11 +47,10 @@ type admission struct {
 	starting bool
 }
 
-// serve handles attempts until one succeeds, or the invitation ends.
-func (s *session) serve(ctx context.Context, listener *invite.Listener) error {
-	inv := &invitation{listener: listener}
-	for {
-		conn, err := listener.Accept()
+// serve handles attempts until all nodes have joined, or the invitation ends.
+func (s *session) serve(ctx context.Context, inv *invitation) error {
+	for inv.joined < s.count {
+		conn, err := inv.listener.Accept()
 		if err != nil {
 			return err
 		}
@@ -52,10 +63,11 @@ func (s *session) serve(ctx context.Context, listener *invite.Listener) error {
 		if conn.Close(); err == nil {
 			s.report.Node, s.report.NodeID = a.entry.Name, a.entry.ID
 			s.say("%s has joined.", describeNode(a.entry.node()))
-			return nil
+		} else {
+			s.note("An attempt to join has failed: %v", err)
 		}
-		s.note("An attempt to join has failed: %v", err)
 	}
+	return nil
 }
 
 func (a *admission) run(ctx context.Context) error {
@@ -63,7 +75,7 @@ func (a *admission) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if len(hello.Claim) == 0 || a.claim != nil && subtle.ConstantTimeCompare(a.claim, hello.Claim) != 1 {
+	if len(hello.Claim) == 0 || uint(len(a.claims)) == a.count && !a.claimedBy(hello.Claim) {
 		return invite.ErrInvalid
 	}
 	if err := a.negotiate(ctx); err != nil {
@@ -73,7 +85,9 @@ func (a *admission) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.claim = hello.Claim
+	if !a.claimedBy(hello.Claim) {
+		a.claims = append(a.claims, hello.Claim)
+	}
 	a.send(message{Step: stepGrant, Entry: a.entry, State: files.State, Key: files.Key})
 	if err := a.awaitNode(ctx); err != nil {
 		return err
@@ -86,6 +100,9 @@ func (a *admission) negotiate(ctx context.Context) error {
 	state, err := a.derive(ctx, &confapi.Request{}, nil)
 	if err != nil {
 		return err
+	}
+	if clusterOf(state.Text) != a.cluster {
+		return fail(confapi.Refused, "%v: the inviting node is in another cluster now", invite.ErrInvalid)
 	}
 	cfg, err := load(state.Text, nil)
 	if err != nil {
@@ -100,7 +117,7 @@ func (a *admission) negotiate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.entry, a.force, a.timeout = m.Entry, m.Entry.Force, membershipTimeout(cfg)
+	a.entry, a.force, a.accepted, a.timeout = m.Entry, m.Entry.Force, m.Entry.Accept, membershipTimeout(cfg)
 	if !a.entry.Refresh {
 		return a.add(ctx)
 	}
@@ -126,14 +143,17 @@ func (a *admission) add(ctx context.Context) error {
 		}
 		return markPending(state.Text, a.entry.node(), a.mark)
 	}
-	whole, err := a.transact(ctx, confapi.Request{DryRun: true, Force: true}, func(state *confapi.State) ([]byte, error) {
+	whole, err := a.transact(ctx, confapi.Request{DryRun: true, Force: true}, keepFencing(func(state *confapi.State) ([]byte, error) {
 		text, err := adding(state)
 		if err != nil {
 			return nil, err
 		}
 		return withVote(text, a.entry.ID)
-	})
-	if a.plan = whole.Plan; err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
+	}))
+	if a.plan = whole.Plan; err == nil && a.plan != nil { // the dry run cannot count on the new member's vote
+		err = a.weigh(without(a.plan.Risks, append([]confapi.Kind{confapi.RiskQuorum, confapi.RiskOverlap}, inherentRisks...)...)...)
+	}
+	if err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
 		_, err = a.step(context.WithoutCancel(ctx), "begin to add "+wanted.Name, adding)
 	}
 	return err
@@ -155,7 +175,7 @@ func (a *admission) awaitMembership(ctx context.Context, member bool) error {
 	return a.awaitState(ctx, a.timeout, late, func(state *confapi.State) bool { return isMember(state, a.entry.ID) == member })
 }
 
-// complete grants the vote, and closes the invitation.
+// complete grants the vote, and closes the invitation after its last node.
 func (a *admission) complete(ctx context.Context) error {
 	if !a.entry.Refresh {
 		last, err := a.step(ctx, "add "+a.entry.Name, func(state *confapi.State) ([]byte, error) {
@@ -171,7 +191,9 @@ func (a *admission) complete(ctx context.Context) error {
 			a.plan.After, a.plan.Risks = last.Plan.After, last.Plan.Risks
 		}
 	}
-	a.listener.Close()
+	if a.joined++; a.joined == a.count {
+		a.listener.Close()
+	}
 	state, err := a.state(ctx)
 	if err != nil {
 		return fail(confapi.Uncertain, "on the inviting node: %v", err)

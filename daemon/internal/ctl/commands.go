@@ -19,10 +19,10 @@ func (s *session) app() *cli.App {
 	app.Commands = append(s.nodeCommands(), []*cli.Command{
 		{Name: "config", Usage: "show or change corosync.conf on all nodes", Subcommands: s.configCommands()},
 		{Name: "key", Usage: "manage the cluster key", Subcommands: []*cli.Command{
-			{Name: "rotate", Usage: "replace the key on all members", Flags: s.changeFlags(), Action: s.action(s.rotateKey, 0, 0)},
+			{Name: "rotate", Usage: "replace the key on all members", Flags: append(s.riskFlags(), s.dryRunFlag()), Action: s.action(s.rotateKey, 0, 0)},
 		}},
-		{Name: "enable", Usage: "let the members change this node's files", Action: s.action(s.enable, 0, 0)},
-		{Name: "disable", Usage: "refuse changes to this node's files", Action: s.action(s.disable, 0, 0)},
+		{Name: "enable", Usage: "let the members change this node's files", Flags: []cli.Flag{s.ifNeededFlag()}, Action: s.action(s.enable, 0, 0)},
+		{Name: "disable", Usage: "refuse changes to this node's files", Flags: []cli.Flag{s.ifNeededFlag()}, Action: s.action(s.disable, 0, 0)},
 		{Name: "status", Usage: "show membership, quorum, links and health", SkipFlagParsing: true, Action: s.action(s.status, 0, unlimited)},
 		{Name: "incidents", Usage: "show why nodes have left", ArgsUsage: "[NODE...]", SkipFlagParsing: true, Action: s.action(s.incidents, 0, unlimited)},
 		{Name: "ok-to-stop", Usage: "check whether nodes can stop safely", ArgsUsage: "[NODE...]", SkipFlagParsing: true, Action: s.action(s.okToStop, 0, unlimited)},
@@ -53,31 +53,43 @@ func (s *session) forceFlag() cli.Flag {
 	return &cli.BoolFlag{Name: "force", Usage: "accept the risks that the command has named", Destination: &s.force, DisableDefaultText: true}
 }
 
-func (s *session) changeFlags() []cli.Flag {
+func (s *session) riskFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.BoolFlag{Name: "dry-run", Usage: "validate and print the plan, but change nothing", Destination: &s.dryRun, DisableDefaultText: true},
-		s.forceFlag(),
+		&cli.GenericFlag{Name: "accept", Usage: "accept the risks of this `NAME`, or of several with commas", Value: &s.accepted}, s.forceFlag(),
 	}
 }
 
+func (s *session) ifNeededFlag() cli.Flag {
+	return &cli.BoolFlag{Name: "if-needed", Usage: "succeed without a change if the goal is already reached", Destination: &s.ifNeeded, DisableDefaultText: true}
+}
+
+func (s *session) dryRunFlag() cli.Flag {
+	return &cli.BoolFlag{Name: "dry-run", Usage: "validate and print the plan, but change nothing", Destination: &s.dryRun, DisableDefaultText: true}
+}
+
+func (s *session) changeFlags() []cli.Flag {
+	return append(s.riskFlags(), s.dryRunFlag(), s.ifNeededFlag())
+}
+
 func (s *session) nodeCommands() []*cli.Command {
-	link := &cli.StringSliceFlag{Name: "link", Usage: "this node's `ADDRESS`, once for each link", Destination: &s.links}
+	link := &cli.StringSliceFlag{Name: "link", Usage: "this node's `ADDRESS`, interface or subnet, once for each link", Destination: &s.links}
 	name := &cli.StringFlag{Name: "node-name", Usage: "this node's `NAME`", DefaultText: "the host name", Destination: &s.nodeName}
 	return []*cli.Command{
 		{Name: "init", Usage: "start an encrypted cluster of this one node", ArgsUsage: "[KEY=VALUE...]", Action: s.action(s.init, 0, unlimited),
 			Flags: append([]cli.Flag{
 				&cli.StringFlag{Name: "name", Usage: "the name of the `CLUSTER`", Value: "cluster", Destination: &s.clusterName}, link, name,
 			}, s.changeFlags()...)},
-		{Name: "invite", Usage: "print the command with which one node can join", Action: s.action(s.invite, 0, 0), Flags: []cli.Flag{
+		{Name: "invite", Usage: "print the command with which a node can join", Action: s.action(s.invite, 0, 0), Flags: []cli.Flag{
+			&cli.UintFlag{Name: "count", Usage: "admit this `NUMBER` of nodes", Value: 1, Destination: &s.count},
 			&cli.DurationFlag{Name: "expires", Usage: "close the invitation after this `DURATION`", Value: defaultLifetime, Destination: &s.expires},
 			&cli.StringFlag{Name: "listen", Usage: "listen on this `ADDRESS`", DefaultText: "that of the first link", Destination: &s.listen},
 			&cli.UintFlag{Name: "port", Usage: "listen on this TCP `PORT`", DefaultText: "5405, or the next free one", Destination: &s.port},
-			&cli.BoolFlag{Name: "wait", Usage: "stay in the foreground until a node has joined", Destination: &s.wait, DisableDefaultText: true},
+			&cli.BoolFlag{Name: "wait", Usage: "stay in the foreground until the nodes have joined", Destination: &s.wait, DisableDefaultText: true},
 			&cli.BoolFlag{Name: "cancel", Usage: "close all invitations of this node", Destination: &s.cancel, DisableDefaultText: true},
 		}},
-		{Name: "join", Usage: "add this node to a cluster, or refresh its files", ArgsUsage: "TOKEN|-", Action: s.action(s.join, 1, 1), Flags: []cli.Flag{
-			link, name, &cli.UintFlag{Name: "node-id", Usage: "this node's `ID`", DefaultText: "the next unused one", Destination: &s.nodeID}, s.forceFlag(),
-		}},
+		{Name: "join", Usage: "add this node to a cluster, or refresh its files", ArgsUsage: "TOKEN|-", Action: s.action(s.join, 1, 1), Flags: append(s.riskFlags(),
+			link, name, &cli.UintFlag{Name: "node-id", Usage: "this node's `ID`", DefaultText: "the next unused one", Destination: &s.nodeID}, s.ifNeededFlag(),
+		)},
 		{Name: "remove", Usage: "remove a running or a dead node", ArgsUsage: "NODE", Flags: s.changeFlags(), Action: s.action(s.remove, 1, 1)},
 	}
 }

@@ -13,6 +13,9 @@ import (
 )
 
 func (s *session) show(ctx context.Context, args []string) error {
+	if len(args) > 0 {
+		s.allowOffline(ctx)
+	}
 	state, err := s.state(ctx)
 	if err != nil {
 		return err
@@ -97,24 +100,6 @@ func (s *session) unset(ctx context.Context, keys []string) error {
 	})
 }
 
-func (s *session) apply(ctx context.Context, args []string) error {
-	text, err := s.readFile(args[0])
-	if err != nil {
-		return err
-	}
-	state, err := s.state(ctx)
-	if err != nil {
-		return err
-	}
-	text = restoreKey(text, state.Text)
-	if n, ok := revisionOf(text); ok && n < state.Revision && !s.force && !sameContent(text, state.Text) {
-		s.showDiff("running", state.Text, args[0], text)
-		return fail(confapi.NeedsForce, "%s is based on revision %d, but the cluster has revision %d, so it could undo another "+
-			"administrator's change; start again from 'corosyncctl config show', or use --force", args[0], n, state.Revision)
-	}
-	return s.change(ctx, confapi.Request{Summary: "apply " + args[0]}, replaceWith(state.Text, text))
-}
-
 // replaceWith is an edit that is valid only while the running file has the content base.
 func replaceWith(base, text []byte) edit {
 	return func(state *confapi.State) ([]byte, error) {
@@ -132,7 +117,9 @@ func replaceWith(base, text []byte) edit {
 // readFile reads a configuration file; "-" is standard input.
 func (s *session) readFile(path string) ([]byte, error) {
 	var in io.Reader
-	if path == "-" {
+	if path == "-" && s.stdinText != nil {
+		return s.stdinText, nil
+	} else if path == "-" {
 		in = s.input()
 	} else {
 		f, err := os.Open(path)
@@ -156,6 +143,9 @@ func (s *session) readFile(path string) ([]byte, error) {
 	}
 	if strings.Contains(string(text), "\x00") || !strings.Contains(string(text), "totem") { // the diff would print a key file
 		return nil, fmt.Errorf("%s is not a corosync.conf: it is binary, or has no totem section", path)
+	}
+	if path == "-" {
+		s.stdinText = text
 	}
 	return text, nil
 }

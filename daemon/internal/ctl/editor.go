@@ -49,7 +49,7 @@ func (s *session) editFile(ctx context.Context, state *confapi.State, path strin
 		s.say("No change: the file was not modified.")
 		return nil
 	}
-	return s.change(ctx, confapi.Request{Summary: "edit"}, replaceWith(state.Text, text))
+	return s.confirming(func() error { return s.change(ctx, confapi.Request{Summary: "edit"}, replaceWith(state.Text, text)) })
 }
 
 // runEditor passes the editor's name through the shell, as git and crontab do, so that it can have arguments.

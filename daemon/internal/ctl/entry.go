@@ -3,6 +3,7 @@ package ctl
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -86,7 +87,7 @@ func (j *joiner) chooseEntry() (*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &entry{ID: uint32(j.nodeID), Name: name, Force: j.force}
+	e := &entry{ID: uint32(j.nodeID), Name: name, Force: j.force, Accept: j.accepted}
 	text := j.offer.State.Text
 	for _, n := range nodesOf(text) {
 		if j.isThisNode(n, name) {
@@ -94,7 +95,7 @@ func (j *joiner) chooseEntry() (*entry, error) {
 			return e, nil
 		}
 	}
-	if e.Links, err = j.chooseAddresses(); err != nil {
+	if e.Links, err = j.chooseAddresses(name); err != nil {
 		return nil, err
 	}
 	if err := checkAddresses(e.node()); err != nil {
@@ -108,24 +109,30 @@ func (j *joiner) isThisNode(n confedit.Node, name string) bool {
 	short := func(s string) string { return strings.ToLower(strings.Split(s, ".")[0]) }
 	return (short(n.String()) == short(name) || j.nodeName == "" && j.sameCluster()) &&
 		n.ID == cmp.Or(uint32(j.nodeID), n.ID) &&
-		!slices.ContainsFunc(j.links.Value(), func(addr string) bool { return !slices.Contains(n.Links[:], addr) }) &&
+		!slices.ContainsFunc(j.links.Value(), func(link string) bool { return !hasLink(n, link) }) &&
 		slices.ContainsFunc(n.Links[:], func(addr string) bool { return addr != "" && isLocal(addr) })
 }
 
 // chooseAddresses assigns the --link options in order, and asks the routing table for the remaining links.
-func (j *joiner) chooseAddresses() (addrs [confedit.MaxLinks]string, err error) {
+func (j *joiner) chooseAddresses(name string) (addrs [confedit.MaxLinks]string, err error) {
 	given := j.links.Value()
 	if len(given) > len(j.offer.Links) {
 		return addrs, fail(badUsage, "--link is given %d times, but the cluster's nodes have only %d", len(given), len(j.offer.Links))
 	}
 	for i, l := range j.offer.Links {
-		switch source, routed := host.Source(l.Addr); {
-		case i < len(given):
-			addrs[l.Number] = given[i]
-		case !routed || slices.Contains(addrs[:], source.String()):
-			return addrs, fail(confapi.Refused, "link %d: this node has no address of its own towards %s; configure one, or give --link for each link", l.Number, l.Addr)
+		if i < len(given) {
+			if addrs[l.Number], err = resolveLink(given[i], name, l.Addr); err != nil {
+				return addrs, err
+			}
+			continue
+		}
+		switch sources := host.Sources(name, l.Addr); {
+		case len(sources) == 0 || slices.Contains(addrs[:], sources[0].String()):
+			return addrs, fail(confapi.Refused, "link %d: this node has no permanent address of its own towards %s; configure one, or give --link for each link", l.Number, l.Addr)
+		case len(sources) > 1:
+			return addrs, ambiguous(fmt.Sprint("link ", l.Number), sources)
 		default:
-			addrs[l.Number] = source.String()
+			addrs[l.Number] = sources[0].String()
 		}
 	}
 	return addrs, nil

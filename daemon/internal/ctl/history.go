@@ -35,6 +35,7 @@ func (s *session) entryText(ctx context.Context, id string) ([]byte, error) {
 }
 
 func (s *session) history(ctx context.Context, _ []string) (err error) {
+	s.allowOffline(ctx)
 	if s.report.History, err = s.entries(ctx); err != nil {
 		return err
 	}
@@ -56,6 +57,9 @@ func (s *session) history(ctx context.Context, _ []string) (err error) {
 // diff compares two versions, the older first: a history entry precedes the running file, and a file follows it.
 func (s *session) diff(ctx context.Context, names []string) error {
 	const running = "running"
+	if len(names) > 0 {
+		s.allowOffline(ctx)
+	}
 	state, err := s.state(ctx)
 	switch {
 	case err != nil:
@@ -86,6 +90,10 @@ func (s *session) diff(ctx context.Context, names []string) error {
 }
 
 func (s *session) rollback(ctx context.Context, args []string) error {
+	if s.ifNeeded && len(args) == 0 {
+		return fail(badUsage, "--if-needed needs an ID, because a second rollback would undo the first")
+	}
+	s.allowOffline(ctx)
 	state, err := s.state(ctx)
 	if err != nil {
 		return err
@@ -104,6 +112,9 @@ func (s *session) rollback(ctx context.Context, args []string) error {
 	if len(args) == 0 && sameContent(text, state.Text) {
 		return fail(confapi.Refused, "the last change, such as a key rotation, has altered no setting; name an ID of 'corosyncctl config history'")
 	}
+	if s.offline {
+		return s.rollBackOffline(id, state.Text, text)
+	}
 	return s.change(ctx, confapi.Request{Summary: "roll back to " + id}, replaceWith(state.Text, text))
 }
 
@@ -118,7 +129,7 @@ func (s *session) previousEntry(ctx context.Context, state *confapi.State) (stri
 		if err != nil {
 			return "", err
 		}
-		if e.Applied && !slices.Equal(text, state.Text) && len(pendingNodes(text)) <= len(pendingNodes(state.Text)) {
+		if e.Applied && !strings.HasPrefix(e.Summary, confapi.StepPrefix) && !slices.Equal(text, state.Text) && len(pendingNodes(text)) <= len(pendingNodes(state.Text)) {
 			return e.ID, nil
 		}
 	}

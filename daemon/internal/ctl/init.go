@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/netip"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -12,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/daemon/internal/conflint"
 	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 // initialFile takes the cluster's name, and an ID in the format of pcs.
@@ -52,6 +54,9 @@ func (s *session) init(ctx context.Context, args []string) error {
 		return err
 	}
 	defer u.release()
+	if s.ifNeeded && u.hasCluster(args) {
+		return u.keepRunning(ctx)
+	}
 	if err := errors.Join(u.checkReplaceable(), u.services.CheckPacemaker()); err != nil {
 		return err
 	}
@@ -93,6 +98,11 @@ func (s *session) firstNode() (node confedit.Node, err error) {
 	if links := s.links.Value(); copy(node.Links[:], links) < len(links) {
 		return node, fail(badUsage, "a cluster has at most %d links", confedit.MaxLinks)
 	} else if len(links) > 0 {
+		for i := range links {
+			if node.Links[i], err = resolveLink(links[i], node.Name, netip.Addr{}); err != nil {
+				return node, err
+			}
+		}
 		return node, checkAddresses(node)
 	}
 	addrs, err := host.Addresses(node.Name)
@@ -114,7 +124,7 @@ func (s *session) firstFile(node confedit.Node, args []string) ([]byte, error) {
 		return nil, fail(badUsage, "%q cannot be the name of a cluster; use letters, digits, '_', '-' and '.'", s.clusterName)
 	}
 	logDir := "/var/log/corosync"
-	if !host.Exists(logDir) && host.Exists("/var/log/cluster") || host.Exists("/etc/sysconfig/corosync") {
+	if !nodestate.Exists(logDir) && nodestate.Exists("/var/log/cluster") || nodestate.Exists("/etc/sysconfig/corosync") {
 		logDir = "/var/log/cluster" // where the rpm packages rotate logs
 	}
 	text, err := confedit.AddNode(fmt.Appendf(nil, initialFile, s.clusterName, random(16), logDir), node)
@@ -132,15 +142,12 @@ func (s *session) checkFirstFile(text []byte) error {
 	if err != nil {
 		return fail(confapi.Refused, "%v", err)
 	}
-	var risks []string
+	var risks []confapi.Finding
 	if cfg.Crypto.Cipher == "none" {
-		risks = append(risks, "the cluster would not be encrypted")
+		risks = append(risks, risk(confapi.RiskEncryption, "the cluster would not be encrypted"))
 	}
 	for _, p := range conflint.Check(config.DefaultPath, text, cfg) {
-		risks = append(risks, p.Text)
+		risks = append(risks, risk(confapi.RiskLint, "%s", p.Text))
 	}
-	if len(risks) > 0 && !s.force {
-		return fail(confapi.NeedsForce, "refused because of these risks, which --force accepts:\n%s", strings.Join(risks, "\n"))
-	}
-	return nil
+	return s.weigh(risks...)
 }

@@ -24,6 +24,7 @@ import (
 const (
 	defaultLifetime = 15 * time.Minute
 	maxLifetime     = 24 * time.Hour
+	maxInvited      = 256
 	// defaultPorts is the number of ports from config.DefaultPort on that open invitations take.
 	defaultPorts = 128
 	// Each listener holds a shared lock on this file.
@@ -34,6 +35,8 @@ func (s *session) invite(ctx context.Context, _ []string) error {
 	switch {
 	case s.expires <= 0 || s.expires > maxLifetime:
 		return fail(badUsage, "--expires must be positive and at most %v", maxLifetime)
+	case s.count == 0 || s.count > maxInvited:
+		return fail(badUsage, "--count must be from 1 to %d", maxInvited)
 	case s.port > math.MaxUint16:
 		return fail(badUsage, "--port must be at most %d", math.MaxUint16)
 	case os.Geteuid() != 0:
@@ -48,19 +51,27 @@ func (s *session) invite(ctx context.Context, _ []string) error {
 		return err
 	}
 	defer release()
-	listener, err := s.openInvitation(ctx)
+	cfg, err := s.checkInviter(ctx)
+	if err != nil {
+		return err
+	}
+	listener, err := s.openInvitation(ctx, cfg)
 	if err != nil {
 		return err
 	}
 	defer listener.Close()
 	t := listener.Token
 	s.report.Token, s.report.Address, s.report.Expires = t.Encode(), t.Addr.String(), t.Expires()
-	s.note("Run this command as root on the new node. It admits one node, until %s, through TCP port %d of %s.",
-		t.Expires().Format(time.DateTime), t.Addr.Port(), t.Addr.Addr())
+	admitted := "one node"
+	if s.count > 1 {
+		admitted = fmt.Sprint(s.count, " nodes")
+	}
+	s.note("On the new node, run 'corosyncctl join -' as root, and paste this line. It admits %s, until %s, through TCP port %d of %s.",
+		admitted, t.Expires().Format(time.DateTime), t.Addr.Port(), t.Addr.Addr())
 	if s.printInvitation(); s.flush(nil) != exitOK || s.writeErr != nil {
 		return errors.New("the invitation could not be printed")
 	}
-	return s.serve(ctx, listener)
+	return s.serve(ctx, &invitation{listener: listener, cluster: clusterOf(cfg.Text)})
 }
 
 func (s *session) printInvitation() { s.print("corosyncctl join " + s.report.Token + "\n") }
@@ -71,7 +82,8 @@ func (s *session) detachListener(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command(self, "invite", "--wait", "--json", "--expires", s.expires.String(), "--port", fmt.Sprint(s.port), "--listen", s.listen)
+	cmd := exec.Command(self, "invite", "--wait", "--json", "--expires", s.expires.String(), "--port", fmt.Sprint(s.port), "--listen", s.listen,
+		"--count", fmt.Sprint(s.count))
 	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Setsid: true}
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -89,17 +101,13 @@ func (s *session) detachListener(ctx context.Context) error {
 		s.note("%s", m)
 	}
 	if s.report = first; first.Error != "" {
-		return &failure{first.Outcome, first.Error}
+		return &failure{Outcome: first.Outcome, Text: first.Error}
 	}
 	s.printInvitation()
 	return s.writeErr
 }
 
-func (s *session) openInvitation(ctx context.Context) (*invite.Listener, error) {
-	cfg, err := s.checkInviter(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (s *session) openInvitation(ctx context.Context, cfg *config.Config) (_ *invite.Listener, err error) {
 	own := localLinks(cfg)[0].Addr
 	addr := own
 	if s.listen != "" {
@@ -143,7 +151,11 @@ func (s *session) checkInviter(ctx context.Context) (*config.Config, error) {
 		}
 		s.note("Warning: only a node that is already listed can join now: %v", responseError(res))
 	}
-	return load(state.Text, nil)
+	cfg, err := load(state.Text, nil)
+	if err == nil {
+		cfg.Text = state.Text
+	}
+	return cfg, err
 }
 
 func localLinks(cfg *config.Config) (links []link) {

@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -11,12 +10,15 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
 	"github.com/corosync-go/corosync/daemon/internal/invite"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 var errAlreadyMember = errors.New("the node is already a member")
@@ -44,6 +46,10 @@ func (s *session) join(ctx context.Context, args []string) error {
 		return err
 	}
 	defer u.release()
+	if s.ifNeeded && u.hasJoined(token) {
+		s.report.NodeID = u.oldState.NodeID
+		return s.unchanged("This machine is already a member of the cluster %q.", value(u.oldState.Text, "totem.cluster_name"))
+	}
 	conn, err := invite.Dial(ctx, token)
 	if err != nil {
 		return err
@@ -58,10 +64,11 @@ func (s *session) join(ctx context.Context, args []string) error {
 
 // readToken takes "-" for a line of standard input, which may be the whole output of invite.
 func (s *session) readToken(text string) (invite.Token, error) {
+	if text == "-" && s.stdinText == nil {
+		s.stdinText = []byte(s.prompt("Paste the invitation: "))
+	}
 	if text == "-" {
-		in := bufio.NewScanner(s.input())
-		in.Scan()
-		text = in.Text()
+		text = string(s.stdinText)
 	}
 	return invite.ParseToken(strings.TrimPrefix(strings.TrimSpace(text), "corosyncctl join "))
 }
@@ -73,7 +80,7 @@ func machineClaim(token invite.Token) ([]byte, error) {
 		return claim, nil
 	}
 	claim := random(16)
-	return claim, host.WriteFile(path, claim, 0o600)
+	return claim, nodestate.WriteFile(path, claim, 0o600)
 }
 
 func (j *joiner) run(ctx context.Context, token invite.Token) error {
@@ -98,6 +105,9 @@ func (j *joiner) run(ctx context.Context, token invite.Token) error {
 	}
 	j.finish()
 	j.reportSuccess(done)
+	if done.State.Quorate {
+		j.followTransfer(ctx)
+	}
 	return nil
 }
 
@@ -124,7 +134,7 @@ func (j *joiner) negotiate(ctx context.Context, token invite.Token) (grant messa
 // sameCluster reports whether this node's file is a version of the offered one. Names such as "debian" are common, so
 // without a UUID the two must also share a node.
 func (j *joiner) sameCluster() bool {
-	const uuid, name = "totem.cluster_uuid", "totem.cluster_name"
+	const uuid, name = confapi.UUIDKey, "totem.cluster_name"
 	old, offered := j.oldText, j.offer.State.Text
 	if value(old, uuid) != "" && value(offered, uuid) != "" {
 		return value(old, uuid) == value(offered, uuid)
@@ -146,8 +156,8 @@ func (j *joiner) checkOldCluster(ctx context.Context) error {
 	case !j.sameCluster():
 		return j.checkReplaceable()
 	}
-	if own, err := j.state(ctx); err == nil && own.Quorate && !member && !j.offer.State.Quorate && !j.force {
-		return fail(confapi.NeedsForce, "this node has quorum and the inviting node has not; invite that node from here instead, or use --force")
+	if own, err := j.state(ctx); err == nil && own.Quorate && !member && !j.offer.State.Quorate {
+		return j.weigh(risk(confapi.RiskQuorum, "this node has quorum and the inviting node has not; invite that node from here instead"))
 	}
 	return nil
 }
@@ -177,15 +187,26 @@ func (j *joiner) prepare(ctx context.Context, grant message) error {
 	if err == nil {
 		err = cmp.Or(j.stop(), context.Cause(ctx))
 	}
-	isNew := !j.entry.Refresh || !j.sameCluster()
-	if err == nil && isNew { // Pacemaker would spread this node's configuration if that had the higher version
-		err = j.backup.Empty(host.CIBDir)
+	if err == nil {
+		err = j.install(grant.State.Text, grant.Key, !j.entry.Refresh || !j.sameCluster())
 	}
 	if err != nil {
 		return err
 	}
-	own, _ := revisionOf(j.oldText) // the daemon would not follow revisions below one that it remembers
-	return j.install(grant.State.Text, grant.Key, isNew || own > grant.State.Revision)
+	return j.admit(grant.State)
+}
+
+// admit replaces the record, because the daemon follows no revision below one that it remembers, and passes on only one that it
+// knows to be committed.
+func (j *joiner) admit(state *confapi.State) error {
+	store := conffiles.Store{Disk: conffiles.OS{}, Conf: config.DefaultPath, StateDir: stateDir(state.Text)}
+	if record := store.RecordPath(); nodestate.Exists(record) {
+		if err := j.backup.Preserve(record); err != nil {
+			return err
+		}
+	}
+	inviter, _ := nodeWithID(state.Text, state.NodeID)
+	return store.Admit(confapi.Entry{Time: time.Now(), Summary: "received from " + inviter.String(), Text: state.Text})
 }
 
 // giveUp undoes the join on both sides, unless the node may have its vote.
@@ -224,7 +245,7 @@ func (j *joiner) reportSuccess(done message) {
 	if slices.Contains(done.Extras, "fence.conf") && !j.entry.Refresh {
 		j.note("fence.conf needs a device for %s on all nodes.", j.entry.Name)
 	}
-	if missing := slices.DeleteFunc(done.Extras, func(name string) bool { return host.Exists(filepath.Join(dir, name)) }); len(missing) > 0 {
+	if missing := slices.DeleteFunc(done.Extras, func(name string) bool { return nodestate.Exists(filepath.Join(dir, name)) }); len(missing) > 0 {
 		j.note("The inviting node has more files in %s, which you may need to copy: %s", dir, strings.Join(missing, " "))
 	}
 	if hasDevice(text) && !j.entry.Refresh {

@@ -28,8 +28,8 @@ func (j *joiner) checkLinks(ctx context.Context, cfg *config.Config, state *conf
 			return fail(confapi.Reverted, "link %d: no response from %s; check that %s is the right address, and that the firewalls "+
 				"permit UDP port %d in both directions", l.Number, j.describeMembers(silent), own.Local, own.Port)
 		}
-		if err = j.checkMTU(ctx, cfg, l, members); outcomeOf(err) == confapi.NeedsForce && j.force {
-			j.note("Warning: %v", err)
+		if err = j.checkMTU(ctx, cfg, l, members); outcomeOf(err) == confapi.NeedsForce && j.weigh(risksOf(err)...) == nil {
+			j.note("Warning: %s", describe(risksOf(err)))
 		} else if err != nil {
 			return err
 		}
@@ -39,15 +39,15 @@ func (j *joiner) checkLinks(ctx context.Context, cfg *config.Config, state *conf
 
 // checkMTU compares the paths with the inviter's MTU.
 func (j *joiner) checkMTU(ctx context.Context, cfg *config.Config, l link, members []config.Member) error {
-	const advice = "; the smallest MTU applies to the whole cluster, so correct it, or accept it with --force"
+	const advice = "; the smallest MTU applies to the whole cluster"
 	if i := host.Interface(cfg.Links[l.Number].Local); i != nil && i.MTU < l.MTU {
-		return fail(confapi.NeedsForce, "link %d: %s has an MTU of %d, but the inviting node uses %d"+advice, l.Number, i.Name, i.MTU, l.MTU)
+		return refusal([]confapi.Finding{risk(confapi.RiskMTU, "link %d: %s has an MTU of %d, but the inviting node uses %d"+advice, l.Number, i.Name, i.MTU, l.MTU)})
 	} else if i != nil && i.MTU > l.MTU && l.MTU > 0 && cfg.Totem.KnetMTU == 0 {
 		j.note("Warning: link %d: %s has an MTU of %d, but the inviting node uses only %d.", l.Number, i.Name, i.MTU, l.MTU)
 	}
 	silent, err := probe.Silent(ctx, cfg, l.Number, members, l.MTU)
 	if err == nil && len(silent) > 0 {
-		err = fail(confapi.NeedsForce, "link %d: packets of %d bytes do not reach %s"+advice, l.Number, l.MTU, j.describeMembers(silent))
+		err = refusal([]confapi.Finding{risk(confapi.RiskMTU, "link %d: packets of %d bytes do not reach %s"+advice, l.Number, l.MTU, j.describeMembers(silent))})
 	}
 	return err
 }

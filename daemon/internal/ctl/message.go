@@ -61,8 +61,9 @@ type entry struct {
 	Name  string                    `json:"name"`
 	Links [confedit.MaxLinks]string `json:"links"`
 	// Refresh requests only the files, for a node that is listed.
-	Refresh bool `json:"refresh,omitempty"`
-	Force   bool `json:"force,omitempty"`
+	Refresh bool           `json:"refresh,omitempty"`
+	Force   bool           `json:"force,omitempty"`
+	Accept  []confapi.Kind `json:"accept,omitempty"`
 }
 
 func (e *entry) node() confedit.Node { return confedit.Node{ID: e.ID, Name: e.Name, Links: e.Links} }
@@ -95,7 +96,7 @@ func (p *peer) send(m message) {
 }
 
 func (p *peer) abort(err error) {
-	p.send(message{Step: stepAbort, Failure: &failure{outcomeOf(err), err.Error()}})
+	p.send(message{Step: stepAbort, Failure: &failure{outcomeOf(err), err.Error(), risksOf(err)}})
 }
 
 func (p *peer) receive(ctx context.Context, m *message) error {

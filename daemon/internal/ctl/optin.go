@@ -6,7 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
-	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 const optInText = "# While this file exists, cluster members may replace corosync.conf and the key. See corosyncctl(8).\n"
@@ -23,9 +23,9 @@ func (s *session) enable(ctx context.Context, _ []string) error {
 	if err := checkHost(); err != nil {
 		return err
 	}
-	if path := s.optInPath(ctx); host.Exists(path) {
+	if path := s.optInPath(ctx); nodestate.Exists(path) {
 		s.report.Outcome = confapi.Unchanged
-	} else if err := host.WriteFile(path, []byte(optInText), 0o644); err != nil {
+	} else if err := nodestate.WriteFile(path, []byte(optInText), 0o644); err != nil {
 		return err
 	}
 	s.say("Enabled: root on any member can change corosync.conf and the key of this node.")

@@ -61,12 +61,14 @@ func exitCode(outcome confapi.Outcome) int {
 type failure struct {
 	Outcome confapi.Outcome `json:"outcome"`
 	Text    string          `json:"text"`
+	// Risks are those that have yet to be accepted.
+	Risks []confapi.Finding `json:"risks,omitempty"`
 }
 
 func (f *failure) Error() string { return f.Text }
 
 func fail(outcome confapi.Outcome, format string, args ...any) error {
-	return &failure{outcome, fmt.Sprintf(format, args...)}
+	return &failure{Outcome: outcome, Text: fmt.Sprintf(format, args...)}
 }
 
 func outcomeOf(err error) confapi.Outcome {
@@ -81,24 +83,25 @@ func outcomeOf(err error) confapi.Outcome {
 
 // report is the output of --json.
 type report struct {
-	Outcome  confapi.Outcome `json:"outcome"`
-	Error    string          `json:"error,omitempty"`
-	Messages []string        `json:"messages,omitempty"`
-	DryRun   bool            `json:"dry_run,omitempty"`
-	Revision uint64          `json:"revision,omitempty"`
-	Plan     *confapi.Plan   `json:"plan,omitempty"`
-	Diff     string          `json:"diff,omitempty"`
-	Text     string          `json:"text,omitempty"`
-	History  []confapi.Entry `json:"history,omitempty"`
-	Node     string          `json:"node,omitempty"`
-	NodeID   uint32          `json:"nodeid,omitempty"`
-	Kept     []string        `json:"kept,omitempty"`
-	Token    string          `json:"token,omitempty"`
-	Address  string          `json:"address,omitempty"`
-	Expires  time.Time       `json:"expires,omitzero"`
-	KV       any             `json:"kv,omitempty"` // one of the types in kvoutput.go
-	Lock     *lockReport     `json:"lock,omitempty"`
-	Snapshot *snapshotReport `json:"snapshot,omitempty"`
+	Outcome  confapi.Outcome   `json:"outcome"`
+	Error    string            `json:"error,omitempty"`
+	Risks    []confapi.Finding `json:"risks,omitempty"` // for which the command was refused
+	Messages []string          `json:"messages,omitempty"`
+	DryRun   bool              `json:"dry_run,omitempty"`
+	Revision uint64            `json:"revision,omitempty"`
+	Plan     *confapi.Plan     `json:"plan,omitempty"`
+	Diff     string            `json:"diff,omitempty"`
+	Text     string            `json:"text,omitempty"`
+	History  []confapi.Entry   `json:"history,omitempty"`
+	Node     string            `json:"node,omitempty"`
+	NodeID   uint32            `json:"nodeid,omitempty"`
+	Kept     []string          `json:"kept,omitempty"`
+	Token    string            `json:"token,omitempty"`
+	Address  string            `json:"address,omitempty"`
+	Expires  time.Time         `json:"expires,omitzero"`
+	KV       any               `json:"kv,omitempty"` // one of the types in kvoutput.go
+	Lock     *lockReport       `json:"lock,omitempty"`
+	Snapshot *snapshotReport   `json:"snapshot,omitempty"`
 }
 
 // output prints text as a command proceeds, or collects it for one JSON document.
@@ -148,7 +151,7 @@ func (o *output) flush(err error) int {
 		r.Outcome = outcomeOf(err)
 	}
 	if err != nil {
-		r.Error = strings.TrimSpace(err.Error())
+		r.Error, r.Risks = strings.TrimSpace(err.Error()), risksOf(err)
 	}
 	if o.json {
 		if err := json.NewEncoder(o.stdout).Encode(r); err != nil {

@@ -10,10 +10,10 @@ import (
 
 // change prints the plan of a transaction, and then carries it out unless this is a dry run.
 func (s *session) change(ctx context.Context, r confapi.Request, change edit) error {
-	r.Force, r.DryRun = s.force, true
+	r.Force, r.Accept, r.DryRun = s.force, s.accepted, true
 	a, err := s.transact(ctx, r, change)
-	if s.showPlan(a); err == nil {
-		err = s.checkDropped(ctx, a)
+	if s.showPlan(a); err == nil || a.Outcome == confapi.NeedsForce {
+		err = s.checkDropped(ctx, a, risksOf(err))
 	}
 	if err == nil && s.dryRun && a.Outcome == confapi.Done {
 		s.say("Dry run: all members accept the change. Nothing was changed.")
@@ -57,7 +57,7 @@ func planText(p *confapi.Plan) string {
 		fmt.Fprintf(&b, "Warning: %s\n", describe(p.Warnings[i:i+1]))
 	}
 	for i := range p.Risks {
-		fmt.Fprintf(&b, "Risk: %s\n", describe(p.Risks[i:i+1]))
+		fmt.Fprintf(&b, "Risk: %s\n", describeRisks(p.Risks[i:i+1]))
 	}
 	switch before, after := votesText(p.Before), votesText(p.After); {
 	case p.After == nil:

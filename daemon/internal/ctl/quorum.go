@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/daemon/internal/confplan"
 )
 
@@ -66,6 +68,17 @@ func (d *draft) adjustQuorum(old []byte) ([]byte, error) {
 	return d.text, d.err
 }
 
+// keepFencing leaves two_node off where sbd has no disk: both nodes would keep quorum, and feed their watchdogs.
+func keepFencing(change edit) edit {
+	return func(state *confapi.State) ([]byte, error) {
+		text, err := change(state)
+		if err != nil || !state.WatchdogOnly || number(state.Text, twoNodeKey) != 0 {
+			return text, err
+		}
+		return confedit.Unset(text, twoNodeKey)
+	}
+}
+
 // adjustDevice keeps a device at one vote less than the nodes if it was so, and returns the votes added. That number is
 // votequorum's default, but must be explicit while a node has no vote. The algorithm ffsplit always needs one vote.
 func (d *draft) adjustDevice(before, after tally) int {
@@ -103,6 +116,8 @@ func (s *session) adviseOnQuorum(text []byte) {
 	case number(text, twoNodeKey) != 0:
 		s.note("two_node is on: either node stays quorate without the other, so the cluster needs fencing or a third vote. " +
 			"Fencing by watchdog alone is not enough.")
+	case count(text).voters == 2 && count(text).votes == 2 && !hasDevice(text) && number(text, tieBreakerKey) == 0 && value(text, "quorum.provider") != "":
+		s.note("Quorum needs both nodes, because two_node would defeat fencing by watchdog. Add a third node or a quorum device.")
 	case number(text, tieBreakerKey) != 0 && count(text).votes%2 == 1 && number(text, "quorum.wait_for_all") == 0:
 		// The key stays, because running daemons could not turn it on again.
 		s.note("auto_tie_breaker is suspended until the number of votes is even again.")

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/confedit"
 	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 var errRemoveSelf = fail(confapi.Refused, "a node cannot remove itself; run the command on another member")
@@ -19,6 +21,8 @@ func (s *session) remove(ctx context.Context, args []string) error {
 	}
 	node, err := confedit.Find(nodesOf(state.Text), args[0])
 	switch {
+	case err != nil && s.ifNeeded && !slices.ContainsFunc(nodesOf(state.Text), func(n confedit.Node) bool { return n.Is(args[0]) }):
+		return s.unchanged("%s is not in the nodelist.", args[0])
 	case err != nil:
 		return err
 	case len(state.Nodes) == 1:
@@ -46,32 +50,53 @@ func deleting(id uint32) edit {
 func (s *session) planRemoval(ctx context.Context, node confedit.Node) (attempt, error) {
 	r := s.stepRequest("remove " + node.String())
 	r.DryRun, r.Accept = true, append(r.Accept, confapi.RiskMember)
-	a, err := s.transact(ctx, r, deleting(node.ID))
+	a, err := s.transact(ctx, r, keepFencing(deleting(node.ID)))
 	if a.Plan != nil { // one member and one vote less are the purpose
-		a.Plan.Risks = slices.DeleteFunc(a.Plan.Risks, func(f confapi.Finding) bool { return f.Kind == confapi.RiskMember || f.Kind == confapi.RiskVotes })
-		err = responseError(a.Response)
+		a.Plan.Risks = without(a.Plan.Risks, confapi.RiskMember, confapi.RiskVotes)
 	}
-	if err == nil {
-		err = s.checkDropped(ctx, a)
+	if err == nil || a.Outcome == confapi.NeedsForce {
+		err = s.checkDropped(ctx, a, risksOf(err))
 	}
 	return a, err
 }
 
-// checkDropped finds out whether the members that a file omits can stop, before any of them loses its vote.
-func (s *session) checkDropped(ctx context.Context, a attempt) error {
+// checkDropped finds out whether the nodes that a file omits can go, before any of them loses its vote. It reports their risks
+// together with the others of the change.
+func (s *session) checkDropped(ctx context.Context, a attempt, risks []confapi.Finding) error {
 	if a.Plan == nil {
-		return nil
+		return s.weigh(risks...)
 	}
 	for _, id := range a.Plan.Dropped {
 		if id == a.state.NodeID {
 			return errRemoveSelf
 		}
-		force := s.force || !needsOneVoteEach(a.state.Text) // without its vote, its exit cannot cost quorum
-		if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: id, DryRun: true, Force: force}); err != nil {
+		r := s.retirement(id)
+		r.DryRun, r.Force = true, r.Force || !needsOneVoteEach(a.state.Text) // without its vote, its exit cannot cost quorum
+		if _, err := s.query(ctx, r); outcomeOf(err) == confapi.NeedsForce {
+			risks = append(risks, risksOf(err)...)
+		} else if err != nil {
 			return err
 		}
 	}
-	return nil
+	var gone []uint32
+	for _, n := range nodesOf(a.state.Text) {
+		if _, listed := nodeWithID(a.text, n.ID); !listed && n.ID != 0 && a.text != nil {
+			gone = append(gone, n.ID)
+		}
+	}
+	more, err := s.departureRisks(ctx, gone)
+	if err != nil {
+		return err
+	}
+	if err = s.weigh(append(risks, more...)...); err == nil {
+		a.Plan.Risks = append(a.Plan.Risks, more...)
+		s.print(planText(&confapi.Plan{Risks: more}))
+	}
+	return err
+}
+
+func (s *session) retirement(id uint32) confapi.Request {
+	return confapi.Request{Op: confapi.OpRetire, Node: id, Force: s.force, Accept: s.accepted}
 }
 
 func (s *session) removeNode(ctx context.Context, node confedit.Node, running bool) (err error) {
@@ -88,7 +113,7 @@ func (s *session) removeNode(ctx context.Context, node confedit.Node, running bo
 	s.report.Revision = a.Revision
 	s.say("Removed %s (node %d) from the cluster.", node, node.ID)
 	if !running {
-		s.note("%s was not a member, and may still have the old configuration. It must stay off until its corosync.conf is deleted.", node)
+		s.note("%s was not a member, and may still have the old configuration. It must stay off the network until its corosync.conf is deleted.", node)
 	}
 	s.removeFromPacemaker(ctx, node)
 	s.adviseOnQuorum(a.text)
@@ -113,8 +138,13 @@ func (s *session) drain(ctx context.Context, node confedit.Node) error {
 // retire makes a node give up its files, and waits until it has left the membership.
 func (s *session) retire(ctx context.Context, node confedit.Node) error {
 	s.note("Stopping %s. If it runs Pacemaker, its resources move first.", node)
-	if _, err := s.query(ctx, confapi.Request{Op: confapi.OpRetire, Node: node.ID, Force: s.force}); err != nil {
+	res, err := s.query(ctx, s.retirement(node.ID))
+	if err != nil {
 		return err
+	}
+	if res.Plan != nil && len(res.Plan.Kept) > 0 {
+		s.report.Kept = append(s.report.Kept, res.Plan.Kept...)
+		s.note("%s sets its state aside: %s", node, strings.Join(res.Plan.Kept, " "))
 	}
 	late := fmt.Errorf("%s is still a member after %v; see 'systemctl status pacemaker corosync' there", node, host.StopTimeout)
 	return s.awaitState(ctx, host.StopTimeout, late, func(state *confapi.State) bool { return !isMember(state, node.ID) })
@@ -125,7 +155,8 @@ func (s *session) retireDropped(ctx context.Context, a attempt) (_ edit, err err
 	base := a.state.Text
 	for _, id := range a.Plan.Dropped {
 		node, _ := nodeWithID(base, id)
-		if base, err = markPending(base, node, pendingRemove); err != nil {
+		mark := keepFencing(func(state *confapi.State) ([]byte, error) { return markPending(state.Text, node, pendingRemove) })
+		if base, err = mark(&confapi.State{Text: base, WatchdogOnly: a.state.WatchdogOnly}); err != nil {
 			return nil, err
 		}
 		if err = s.drain(ctx, node); err != nil {
@@ -136,7 +167,7 @@ func (s *session) retireDropped(ctx context.Context, a attempt) (_ edit, err err
 }
 
 func (s *session) removeFromPacemaker(ctx context.Context, node confedit.Node) {
-	if !host.PacemakerRunning() {
+	if !nodestate.PacemakerRunning() {
 		return
 	}
 	if err := host.RemoveFromPacemaker(ctx, node.String()); err != nil {

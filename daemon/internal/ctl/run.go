@@ -16,8 +16,10 @@ import (
 type options struct {
 	force, dryRun, wait, cancel   bool
 	clusterName, nodeName, listen string
+	ifNeeded                      bool
 	links                         cli.StringSlice
-	nodeID, port                  uint
+	accepted                      riskNames
+	nodeID, port, count           uint
 	expires                       time.Duration
 }
 
@@ -25,10 +27,13 @@ type options struct {
 type session struct {
 	options
 	output
-	stdin io.Reader
-	input func() io.Reader // see newInput
-	call  func(context.Context, confapi.Request) (confapi.Response, error)
-	acted bool // a command has run, as opposed to its help
+	stdin     io.Reader
+	input     func() io.Reader // see newInput
+	call      func(context.Context, confapi.Request) (confapi.Response, error)
+	stdinText []byte // as far as it has been read, for a command that is repeated
+	offline   bool   // see allowOffline
+	declined  bool   // the administrator has answered no
+	acted     bool   // a command has run, as opposed to its help
 }
 
 // Run carries out a command line without the program's name, and returns the exit code.
@@ -74,7 +79,7 @@ func (s *session) action(command func(context.Context, []string) error, least, m
 			return fail(badUsage, "usage: %s [options] %s", c.Command.HelpName, c.Command.ArgsUsage)
 		}
 		s.acted, s.report.DryRun = true, s.dryRun
-		return command(c.Context, c.Args().Slice())
+		return s.confirming(func() error { return command(c.Context, c.Args().Slice()) })
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -22,6 +23,14 @@ type fakeDaemon struct {
 	stdin string
 	rival []byte          // is committed just before the next change
 	stuck confapi.Outcome // is the outcome of all changes
+	// history, unless nil, gets each change, and the file its revision.
+	history []confapi.Entry
+}
+
+func (d *fakeDaemon) commit(summary string) {
+	id := fmt.Sprint(len(d.history) + 1)
+	d.text = must(confedit.Set(d.text, confapi.RevisionKey, id+"-a"))
+	d.history = append(d.history, confapi.Entry{ID: id, Summary: summary, Applied: true, Text: d.text})
 }
 
 func (d *fakeDaemon) call(_ context.Context, r confapi.Request) (confapi.Response, error) {
@@ -29,6 +38,10 @@ func (d *fakeDaemon) call(_ context.Context, r confapi.Request) (confapi.Respons
 		revision, _ := revisionOf(d.text)
 		state := &confapi.State{Text: d.text, Digest: string(d.text), Revision: revision, Nodes: []confapi.Node{{Name: "n1"}, {Name: "n$(x)"}}}
 		return confapi.Response{Outcome: confapi.Done, State: state}, nil
+	}
+	if r.Op == confapi.OpHistory {
+		entries := slices.DeleteFunc(slices.Clone(d.history), func(e confapi.Entry) bool { return r.Entry != "" && e.ID != r.Entry })
+		return confapi.Response{Outcome: confapi.Done, History: entries}, nil
 	}
 	if d.rival != nil && !r.DryRun {
 		d.text, d.rival = d.rival, nil
@@ -40,6 +53,9 @@ func (d *fakeDaemon) call(_ context.Context, r confapi.Request) (confapi.Respons
 		return confapi.Response{Outcome: confapi.Conflict}, nil
 	case !r.DryRun:
 		d.text = r.Text
+		if d.history != nil {
+			d.commit(r.Summary)
+		}
 	}
 	return confapi.Response{Outcome: confapi.Done}, nil
 }

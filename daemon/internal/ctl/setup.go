@@ -14,6 +14,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 	"github.com/corosync-go/corosync/daemon/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 const runDir = "/run/corosyncctl"
@@ -22,7 +23,7 @@ const runDir = "/run/corosyncctl"
 type setup struct {
 	*session
 	services *host.Services
-	backup   host.Backup
+	backup   nodestate.Backup
 	release  func()
 	oldText  []byte         // nil without a file
 	oldState *confapi.State // nil without a daemon of this release
@@ -33,7 +34,7 @@ func checkHost() error {
 	switch {
 	case os.Geteuid() != 0:
 		return errNotRoot
-	case host.Exists("/etc/pve"):
+	case nodestate.Exists("/etc/pve"):
 		return fail(confapi.Refused, "Proxmox VE manages this node's configuration in /etc/pve; use pvecm, or edit /etc/pve/corosync.conf")
 	}
 	return nil
@@ -54,7 +55,7 @@ func (s *session) beginSetup(ctx context.Context) (*setup, error) {
 	u.oldState, _ = s.state(ctx)
 	if u.oldState != nil && u.oldState.Path != config.DefaultPath {
 		err = fail(confapi.Refused, "the running daemon reads %s, but this command writes %s", u.oldState.Path, config.DefaultPath)
-	} else if host.Exists(config.DefaultPath) {
+	} else if nodestate.Exists(config.DefaultPath) {
 		u.oldText, err = config.OS{}.ReadFile(config.DefaultPath)
 	}
 	if err != nil {
@@ -77,7 +78,7 @@ func isPlaceholder(text []byte) bool {
 
 // checkReplaceable protects a cluster that someone has set up.
 func (u *setup) checkReplaceable() error {
-	const advice = "; --force replaces it, and keeps the old files"
+	const advice = "; it would be replaced, and its files and data set aside"
 	unused := len(u.oldText) == 0 && !u.services.WasRunning
 	placeholder := isPlaceholder(u.oldText) && (u.oldState == nil || isPlaceholder(u.oldState.Text))
 	name := value(u.oldText, "totem.cluster_name")
@@ -85,12 +86,12 @@ func (u *setup) checkReplaceable() error {
 	case u.oldState != nil && hasPeers(u.oldState):
 		return fail(confapi.Refused, "this node is a member of the running cluster %q; first run 'corosyncctl remove %d' on another member", name, u.oldState.NodeID)
 	case u.oldState == nil && u.services.WasRunning && !placeholder:
-		return fail(confapi.Refused, "this node is running the cluster %q; first stop corosync, and then use --force", name)
-	case u.force || unused:
+		return fail(confapi.Refused, "this node is running the cluster %q; first stop corosync, and then use --accept replace", name)
+	case unused:
 	case !placeholder:
-		return fail(confapi.NeedsForce, "%s already defines the cluster %q"+advice, config.DefaultPath, name)
+		return u.weigh(risk(confapi.RiskReplace, "%s already defines the cluster %q"+advice, config.DefaultPath, name))
 	case host.PacemakerHasResources():
-		return fail(confapi.NeedsForce, "the one-node cluster %q has Pacemaker resources, which would stop"+advice, name)
+		return u.weigh(risk(confapi.RiskReplace, "the one-node cluster %q has Pacemaker resources, which would stop"+advice, name))
 	}
 	return nil
 }
@@ -106,20 +107,20 @@ func (u *setup) stop() error {
 	return u.services.Stop()
 }
 
-// install stops the daemon and writes its files. With forget, the node starts with an empty history.
-func (u *setup) install(text, key []byte, forget bool) error {
+// install stops the daemon and writes its files. A new admission begins without the state of the last one.
+func (u *setup) install(text, key []byte, admission bool) error {
 	if err := u.stop(); err != nil {
 		return err
 	}
-	stateDir := cmp.Or(value(text, "system.state_dir"), config.DefaultStateDir)
-	err := cmp.Or(os.MkdirAll(stateDir, 0o755), os.MkdirAll(filepath.Dir(value(text, "logging.logfile")), 0o755))
-	if err == nil && forget {
-		err = u.backup.Empty(filepath.Join(stateDir, "config"))
+	err := cmp.Or(os.MkdirAll(stateDir(text), 0o755), os.MkdirAll(filepath.Dir(value(text, "logging.logfile")), 0o755))
+	if err == nil && admission {
+		removed, _ := os.ReadFile(config.DefaultPath + ".removed") // it may be absent
+		err = u.backup.SetAside(nodestate.Node{StateDirs: []string{stateDir(text), stateDir(u.oldText), stateDir(removed)}, Pacemaker: true})
 	}
 	if path := keyPath(text); err == nil && path != "" {
 		err = u.backup.Replace(path, key, 0o400)
 	}
-	if path := confapi.EnablePath(config.DefaultPath); err == nil && !host.Exists(path) {
+	if path := confapi.EnablePath(config.DefaultPath); err == nil && !nodestate.Exists(path) {
 		err = u.backup.Replace(path, []byte(optInText), 0o644)
 	}
 	if err != nil {
@@ -129,6 +130,10 @@ func (u *setup) install(text, key []byte, forget bool) error {
 		return u.backup.Replace(config.DefaultPath, text, 0o600)
 	}
 	return u.backup.Replace(config.DefaultPath, text, 0o644)
+}
+
+func stateDir(text []byte) string {
+	return cmp.Or(value(text, "system.state_dir"), config.DefaultStateDir)
 }
 
 // start runs the daemon, and checks that it uses the new file.
@@ -160,7 +165,7 @@ func (u *setup) finish() {
 		u.note("Warning: %v", err)
 	}
 	if u.report.Kept = u.backup.Kept; len(u.backup.Kept) > 0 {
-		u.note("The previous files are kept: %s", strings.Join(u.backup.Kept, " "))
+		u.note("The previous files and state are kept: %s", strings.Join(u.backup.Kept, " "))
 	}
 	if !u.services.Systemd {
 		u.note("corosync has no systemd unit here, so its start at boot was not enabled.")

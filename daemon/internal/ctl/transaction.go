@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,13 +83,14 @@ func (s *session) transact(ctx context.Context, r confapi.Request, change edit) 
 		if a.Response, err = s.call(ctx, r); err != nil {
 			return err
 		}
-		return responseError(a.Response)
+		return responseError(a.Response, r.Accept...)
 	})
 	return a, err
 }
 
 // step is one of the transactions of join and remove. Their edits are idempotent, so an interrupted one is repeated.
 func (s *session) step(ctx context.Context, summary string, change edit) (attempt, error) {
+	change = keepFencing(change)
 	a, err := s.transact(ctx, s.stepRequest(summary), change)
 	if a.Outcome == confapi.Uncertain {
 		if again, err := s.transact(ctx, s.stepRequest(summary), change); err == nil {
@@ -99,10 +101,13 @@ func (s *session) step(ctx context.Context, summary string, change edit) (attemp
 }
 
 func (s *session) stepRequest(summary string) confapi.Request {
-	return confapi.Request{Summary: summary, Force: s.force, Accept: []confapi.Kind{confapi.RiskVotes, confapi.RiskLint}}
+	return confapi.Request{Summary: summary, Force: s.force, Accept: slices.Concat(s.accepted, inherentRisks)}
 }
 
-func responseError(res confapi.Response) error {
+// inherentRisks are the purpose of a join or a removal. Two nodes get two_node, of which the command warns.
+var inherentRisks = []confapi.Kind{confapi.RiskVotes, confapi.RiskLint, confapi.RiskSplitBrain}
+
+func responseError(res confapi.Response, accepted ...confapi.Kind) error {
 	causes := describe(res.Errors)
 	switch res.Outcome {
 	case confapi.Done, confapi.Unchanged:
@@ -110,7 +115,7 @@ func responseError(res confapi.Response) error {
 	case confapi.Conflict:
 		return fail(confapi.Busy, "another administrator has just changed the configuration")
 	case confapi.NeedsForce:
-		return fail(res.Outcome, "refused because of these risks, which --force accepts:\n%s", describe(res.Plan.Risks))
+		return refusal(without(res.Plan.Risks, accepted...))
 	case confapi.Reverted:
 		return fail(res.Outcome, "the change has failed its trial, and was reverted on all nodes:\n%s", causes)
 	case confapi.Uncertain:

@@ -2,7 +2,6 @@ package ctl
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -76,7 +75,10 @@ func checkAddresses(node confedit.Node) error {
 	for link, name := range node.Links {
 		if name != "" && !isLocal(name) {
 			own, _ := host.Addresses(node.Name)
-			return fail(confapi.Refused, "link %d: %s is not an address of this node, which has %s", link, name, strings.Trim(fmt.Sprint(own), "[]"))
+			return fail(confapi.Refused, "link %d: %s is not an address of this node, which has %s", link, name, listAddresses(own))
+		}
+		if addr, ok := config.ParseAddr(name); ok && host.Temporary(addr) {
+			return fail(confapi.Refused, "link %d: %s is a temporary address, which expires; give --link a permanent one", link, name)
 		}
 	}
 	return nil

@@ -1,5 +1,12 @@
 package health
 
+import (
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+)
+
 // examineBehind reports a node that cannot catch up with a change of corosyncctl.
 func examineBehind(cause string) []finding {
 	if cause == "" {
@@ -8,4 +15,25 @@ func examineBehind(cause string) []finding {
 	return []finding{{"config-behind", cause,
 		"It runs with older settings, and stays out of the cluster if its nodelist lacks a member.",
 		"Remove that cause. The node retries every few seconds."}}
+}
+
+// examineOutdated reports a node that has given up quorum for a ring with a later configuration.
+func examineOutdated(cause string) []finding {
+	if cause == "" {
+		return nil
+	}
+	return []finding{{"config-outdated", cause,
+		"It was restored from an old copy, or removed while it was down, and refuses quorum.",
+		"Run corosyncctl invite on a member, and the command that it prints on this node."}}
+}
+
+// examineRestart reports settings that the daemon has loaded, but applies only at its next start.
+func examineRestart(db *icmap.Map) []finding {
+	keys, _ := db.GetString(config.KeyPendingRestart)
+	if keys == "" {
+		return nil
+	}
+	return []finding{{"restart-pending", "the daemon has not applied the changes of " + strings.ReplaceAll(keys, " ", ", "),
+		"They take effect at its next start, which may be after a failure.",
+		"On one node at a time, restart corosync."}}
 }

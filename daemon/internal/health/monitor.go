@@ -71,7 +71,8 @@ func (m *Monitor) publish() {
 	cfg, detection := m.last.Config, m.last.Detection
 	list := slices.Concat(examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
-		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineDurability(m.PendingDurability()),
+		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineOutdated(m.last.Outdated), examineRestart(m.DB),
+		examineDurability(m.PendingDurability()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)
 	if s := m.stack; s != nil {
 		timeouts := &withSilence(cfg, detection.Silence).Totem.Params

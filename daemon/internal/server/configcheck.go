@@ -1,12 +1,8 @@
 package server
 
 import (
-	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 
-	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 )
 
@@ -38,26 +34,4 @@ func (s *server) serveConfigChecks() {
 			s.report(keyConfigStatus, strings.Join(append([]string{status}, needRestart...), " "))
 		})
 	})
-}
-
-// verifyStart makes the checks of corosync -t on a validated configuration, without changing this process.
-func verifyStart(cfg *config.Config, m *icmap.Map) error {
-	logging, _, err := config.ReadLogging(m)
-	if err != nil {
-		return err
-	}
-	logfiles := []string{logging.Logfile}
-	for name := range logging.Subsys {
-		logfiles = append(logfiles, logging.Subsys[name].Logfile)
-	}
-	for _, file := range logfiles {
-		if _, err := os.Stat(filepath.Dir(file) + "/"); err != nil && filepath.IsAbs(file) {
-			return fmt.Errorf("the directory of its log file is unusable: %w", err)
-		}
-	}
-	state := config.StateDir(m)
-	if _, err := os.Stat(state + "/"); err != nil && filepath.IsAbs(state) {
-		return fmt.Errorf("its state directory is unusable: %w", err)
-	}
-	return check(cfg, m)
 }

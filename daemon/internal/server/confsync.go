@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -13,27 +12,26 @@ import (
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/internal/health"
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 	"github.com/corosync-go/corosync/daemon/node"
 )
 
 const systemctlTimeout = 30 * time.Second
 
 func (s *server) configSync() *node.ConfigSync {
-	c := &node.ConfigSync{Disk: conffiles.OS{}, CheckStart: checkStart}
+	c := &node.ConfigSync{
+		Disk: conffiles.OS{}, CheckStart: checkStart, Hazards: hazards(s.cfg.System.StateDir), Kept: s.nodeState().Destinations,
+		WatchdogOnly: health.WatchdogOnly,
+	}
 	if os.Getenv("NOTIFY_SOCKET") != "" && os.Getenv("INVOCATION_ID") != "" {
 		c.Stop = s.stopUnit
 	}
 	return c
 }
 
-// checkStart adds the sandbox and the health checks to verifyStart.
+// checkStart adds the health checks to verifyStart.
 func checkStart(cfg *config.Config, m *icmap.Map) (findings []string, err error) {
 	cfg.System.StateDir = config.StateDir(m)
-	if logging, _, _ := config.ReadLogging(m); logging.File && logging.Logfile != "" {
-		if err := (conffiles.OS{}).Writable(filepath.Dir(logging.Logfile)); err != nil {
-			return nil, fmt.Errorf("the daemon could not start, because it cannot create the logfile %s: %w", logging.Logfile, err)
-		}
-	}
 	if err := verifyStart(cfg, m); err != nil {
 		return nil, fmt.Errorf("the daemon could not start: %w", err)
 	}
@@ -56,4 +54,22 @@ func (s *server) stopUnit() {
 			s.log.Errorf("Cannot stop this node; run 'systemctl stop corosync': %v: %s", err, out)
 		}
 	}, func() {})
+}
+
+// nodeState leaves out the CIB for a daemon with a file of its own, which may be one of several on the host.
+func (s *server) nodeState() nodestate.Node {
+	return nodestate.Node{StateDirs: []string{s.cfg.System.StateDir}, Pacemaker: s.cfg.Path == config.DefaultPath}
+}
+
+// setStateAside is the last step of a node that has been removed. If it fails, the next init or join repeats it.
+func (s *server) setStateAside() {
+	var backup nodestate.Backup
+	state := s.nodeState()
+	state.Pacemaker = state.Pacemaker && !nodestate.PacemakerRunning()
+	if err := backup.SetAside(state); err != nil {
+		s.log.Errorf("Cannot set the state of the former cluster aside: %v", err)
+	}
+	if len(backup.Kept) > 0 {
+		s.log.Noticef("The state of the former cluster is kept in %s", strings.Join(backup.Kept, " "))
+	}
 }

@@ -162,6 +162,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 		DumpingBlackbox: s.dumps.busy.Load,
 		DumpState:       s.dumpState,
 		OnReady: func() {
+			up.ready()
 			s.notify(sd.SdNotifyReady)
 			s.services.Start()
 		},
@@ -214,12 +215,17 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	s.offerKeys()
 	s.watchExecutables()
 	s.serveConfigChecks()
-	up.ready()
+	if !s.node.Listens() {
+		up.ready()
+	}
 	if err := lp.Run(); err != nil {
 		s.log.Errorf("Main loop failed: %s", err)
 		return exitFatal
 	}
 	s.node.CloseHistory()
+	if s.node.Retired() {
+		s.setStateAside()
+	}
 	return s.status
 }
 

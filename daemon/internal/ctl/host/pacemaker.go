@@ -8,26 +8,21 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
-const (
-	// CIBDir holds Pacemaker's configuration.
-	CIBDir        = "/var/lib/pacemaker/cib"
-	pacemakerUnit = "pacemaker.service"
-)
-
-// PacemakerRunning reports whether Pacemaker runs on this node.
-func PacemakerRunning() bool { return listening("pacemakerd") }
+const pacemakerUnit = "pacemaker.service"
 
 // PacemakerHasResources reports whether Pacemaker's stored configuration defines any.
 func PacemakerHasResources() bool {
-	cib, _ := os.ReadFile(CIBDir + "/cib.xml")
+	cib, _ := os.ReadFile(nodestate.CIBDir + "/cib.xml")
 	return bytes.Contains(cib, []byte("<primitive")) || bytes.Contains(cib, []byte("<bundle"))
 }
 
 // CheckPacemaker returns an error if Stop would take the daemon away from a running Pacemaker.
 func (s *Services) CheckPacemaker() error {
-	if PacemakerRunning() && (!s.Systemd || !slices.Contains(s.active, pacemakerUnit)) {
+	if nodestate.PacemakerRunning() && (!s.Systemd || !slices.Contains(s.active, pacemakerUnit)) {
 		return errors.New("corosync must restart, but Pacemaker is running and is not an active systemd unit; stop Pacemaker first")
 	}
 	return nil

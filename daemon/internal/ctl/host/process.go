@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 )
 
 const (
@@ -22,7 +24,7 @@ const (
 
 // Program returns the path of an executable beside this one, or else its name for a search in PATH.
 func Program(name string) string {
-	if self, err := os.Executable(); err == nil && Exists(filepath.Join(filepath.Dir(self), name)) {
+	if self, err := os.Executable(); err == nil && nodestate.Exists(filepath.Join(filepath.Dir(self), name)) {
 		return filepath.Join(filepath.Dir(self), name)
 	}
 	return name
@@ -77,10 +79,4 @@ func LockHolder(path string) int {
 		return 0
 	}
 	return max(int(lock.Pid), 0)
-}
-
-// listening reports whether an IPC server has an abstract socket with a prefix in this network namespace.
-func listening(prefix string) bool {
-	sockets, _ := os.ReadFile("/proc/net/unix")
-	return bytes.Contains(sockets, []byte(" @"+prefix))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/nodestate"
 	"github.com/corosync-go/corosync/libcorosync-go/cfg"
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 )
@@ -45,7 +46,7 @@ func FindServices() *Services {
 }
 
 func property(unit, name string) string {
-	if !Exists("/run/systemd/system") {
+	if !nodestate.Exists("/run/systemd/system") {
 		return ""
 	}
 	value, err := run(context.Background(), "systemctl", "show", "--value", "--property", name, unit)
@@ -95,10 +96,16 @@ func requestShutdown(ctx context.Context) {
 
 // Start starts the daemon. It tests the configuration first, because a start reports some errors only to the log.
 func (s *Services) Start() error {
-	if _, err := run(context.Background(), "corosync", "-t"); err != nil {
+	if err := TestConfiguration(); err != nil {
 		return err
 	}
 	return s.start()
+}
+
+// TestConfiguration returns why the daemon would not start with its file.
+func TestConfiguration() error {
+	_, err := run(context.Background(), "corosync", "-t")
+	return err
 }
 
 func (s *Services) start() error {

@@ -161,6 +161,12 @@ func (t *Transport) Relay(to totem.NodeID) totem.NodeID {
 // Tunnel returns the channel of the nozzle device.
 func (t *Transport) Tunnel() *knet.Tunnel { return t.handle.Tunnel() }
 
+// SetNotices enables the datagrams that reach nodes with another nodelist.
+func (t *Transport) SetNotices(user knet.Notices) { t.handle.SetNotices(user) }
+
+// Notify sends such a datagram to a listed node.
+func (t *Transport) Notify(to totem.NodeID, body []byte) { t.handle.Notify(knet.NodeID(to), body) }
+
 // CheckInterfaces looks at the interfaces now.
 func (t *Transport) CheckInterfaces() { t.handle.CheckInterfaces() }
 

@@ -1,14 +1,16 @@
-package host
+package nodestate
 
 import (
+	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"syscall"
 )
 
 // Exists reports whether there is anything at a path.
@@ -66,6 +68,27 @@ func (b *Backup) Replace(path string, data []byte, mode fs.FileMode) error {
 	return WriteFile(path, data, mode)
 }
 
+// Preserve lets Restore write back a small file that somebody else is about to replace. It keeps no copy on disk.
+func (b *Backup) Preserve(path string) error {
+	data, err := os.ReadFile(path)
+	if err == nil {
+		b.undo = append(b.undo, func() error { return WriteFile(path, data, 0o600) })
+	}
+	return err
+}
+
+// Move renames a file or directory, which copies nothing. A directory that cannot be renamed, or that is a link to another
+// disk, is emptied instead.
+func (b *Backup) Move(path string) error {
+	kept := freeName(path)
+	if _, err := os.Readlink(path); err == nil || os.Rename(path, kept) != nil {
+		return b.Empty(path)
+	}
+	b.Kept = append(b.Kept, kept)
+	b.undo = append(b.undo, func() error { return cmp.Or(os.RemoveAll(path), os.Rename(kept, path)) })
+	return flush(filepath.Dir(path))
+}
+
 // Empty deletes the entries of a directory, if it exists. Restore also deletes later ones. The directory itself stays,
 // because it cannot be renamed if it is a mount point or on overlayfs.
 func (b *Backup) Empty(dir string) error {
@@ -85,6 +108,14 @@ func (b *Backup) Empty(dir string) error {
 	return removeEntries(dir)
 }
 
+// remove deletes a file, or the entries of a directory.
+func remove(path string) error {
+	if info, err := os.Stat(path); err == nil && !info.IsDir() {
+		return os.Remove(path)
+	}
+	return removeEntries(path)
+}
+
 func removeEntries(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if os.IsNotExist(err) {
@@ -96,12 +127,17 @@ func removeEntries(dir string) error {
 	return err
 }
 
+func freeName(path string) string {
+	for n := 1; ; n++ {
+		if kept := fmt.Sprintf("%s.before.%d", path, n); !Exists(kept) {
+			return kept
+		}
+	}
+}
+
 // keep copies source to the first free name for a predecessor of path.
 func (b *Backup) keep(path, source string) (string, error) {
-	kept := path
-	for n := 1; Exists(kept); n++ {
-		kept = fmt.Sprintf("%s.before.%d", path, n)
-	}
+	kept := freeName(path)
 	if err := copyAll(source, kept); err != nil {
 		return "", errors.Join(err, os.RemoveAll(kept))
 	}
@@ -111,8 +147,10 @@ func (b *Backup) keep(path, source string) (string, error) {
 
 // copyAll copies durably, with owners, modes and security labels.
 func copyAll(from, to string) error {
-	if _, err := run(context.Background(), "cp", "-a", "--", from, to); err != nil {
-		return err
+	cmd := exec.Command("cp", "-a", "--", from, to)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C is for the caller to handle
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("copy %s: %w: %s", from, err, bytes.TrimSpace(out))
 	}
 	return filepath.WalkDir(to, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || !e.IsDir() && !e.Type().IsRegular() {

@@ -1,0 +1,44 @@
+package confplan
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+)
+
+// hazards reports what the new file makes worse on this machine, and withdraws the warnings that say the same.
+func (a *assessor) hazards() {
+	for _, h := range a.file.hazards {
+		if a.causes(h) {
+			a.Risks = append(a.Risks, h.Finding)
+			a.Warnings = slices.DeleteFunc(a.Warnings, func(w confapi.Finding) bool { return strings.HasPrefix(w.Text, h.Text) })
+		}
+	}
+	old, next := timerLimits(a.running), timerLimits(a.Next)
+	for _, key := range slices.Sorted(maps.Keys(next)) {
+		if old[key] == "" {
+			a.risk(confapi.RiskTimeout, "%s", next[key])
+		}
+	}
+}
+
+func (a *assessor) causes(h confapi.Hazard) bool {
+	isNew := !slices.ContainsFunc(a.base.hazards, func(old confapi.Hazard) bool { return old.Key == h.Key })
+	switch old, next := &a.running.Totem, &a.Next.Totem; h.Key {
+	case confapi.HazardSlowDetection:
+		return isNew || next.Token()+next.Consensus() > old.Token()+old.Consensus() && len(a.Next.Nodes) <= len(a.running.Nodes)
+	case confapi.HazardPair:
+		return isNew && voters(a.Next) <= voters(a.running)
+	}
+	return isNew
+}
+
+func voters(c *config.Config) (count int) {
+	for i := range c.Nodes {
+		count += int(min(c.Nodes[i].Votes, 1))
+	}
+	return count
+}

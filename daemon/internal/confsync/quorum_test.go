@@ -1,0 +1,164 @@
+package confsync_test
+
+import (
+	"bytes"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/net/simnet"
+	"github.com/corosync-go/corosync/tests/seed"
+)
+
+func accepting(req confapi.Request, kinds ...confapi.Kind) confapi.Request {
+	req.Accept = kinds
+	return req
+}
+
+// n3 is down, and n1 gets three votes. n2 loses power at each write in turn, and then meets n3 without n1.
+func TestInterruptedChangeOfVotes(t *testing.T) {
+	for write, crashed := 1, true; crashed; write++ {
+		c := newCluster(t, uint64(write), 3)
+		n1, n2, n3 := c.hosts[0], c.hosts[1], c.hosts[2]
+		c.stop(n3)
+		n2.crashIn = write
+		outcome := n1.request(n1.setting("node.n1.quorum_votes=3")).Outcome
+		if crashed = !n2.up(); !crashed && outcome != confapi.Done {
+			t.Fatalf("without a fault, the change is %s", outcome)
+		}
+		c.net.Partition([]simnet.ID{1}, []simnet.ID{2, 3})
+		n2.crashIn = 0
+		n2.boot()
+		n3.boot()
+		if c.world.RunFor(30 * time.Second); n1.state().Quorate && n2.state().Quorate {
+			t.Fatalf("a crash at write %d leaves two quorums", write)
+		}
+		c.net.Heal()
+		c.converge()
+	}
+}
+
+func TestVotesThatCannotBeSplit(t *testing.T) {
+	c := newCluster(t, 1, 5)
+	n1 := c.hosts[0]
+	req := accepting(n1.replacing(c.withNode(c.withNode(n1.text(), c.hosts[5], 1), c.hosts[6], 1)), confapi.RiskVotes)
+	n1.expect(req, confapi.NeedsForce, "Kind:overlap")
+	n1.expect(accepting(req, confapi.RiskVotes, confapi.RiskOverlap), confapi.Done)
+}
+
+// The first node returns with the files that it had when it was alone.
+func TestRestoredNodeHasNoQuorum(t *testing.T) {
+	seed.Each(t, 1, 4, func(t *testing.T, number uint64) {
+		c := newCluster(t, number, 1, strings.Fields([]string{"", "totem.cluster_uuid=1"}[number%2])...)
+		n1, n2 := c.hosts[0], c.hosts[1]
+		snapshot := maps.Clone(n1.files)
+		c.join(n1, n2)
+		c.join(n1, c.hosts[2])
+		n1.crash()
+		c.world.RunFor(15*time.Second + c.upTo(time.Second))
+		n1.files = snapshot
+		n1.boot()
+		expectRefusal := func() {
+			t.Helper()
+			if c.world.RunFor(10 * time.Second); n1.state().Quorate || !strings.Contains(n1.state().Behind, "running without it") {
+				t.Fatalf("n1 has %+v", n1.state())
+			}
+		}
+		expectRefusal()
+
+		c.net.Partition([]simnet.ID{1}, []simnet.ID{2, 3})
+		n1.crash()
+		n1.boot()
+		expectRefusal()
+
+		// If the others are lost, the administrator can make it the cluster.
+		n2.crash()
+		c.hosts[2].crash()
+		r := n1.expect(accepting(n1.replacing(n1.text()), confapi.RiskQuorum), confapi.Done)
+		if r.Revision <= 4 || !n1.state().Quorate {
+			t.Errorf("n1 has %+v", n1.state())
+		}
+	})
+}
+
+func TestAnotherClusterWithTheSameKeyKeepsQuorum(t *testing.T) {
+	c := newCluster(t, 1, 3, "totem.cluster_uuid=1")
+	c.permitsTwoQuorums = true
+	n1, n2, n3 := c.hosts[0], c.hosts[1], c.hosts[2]
+	alone := c.edit(c.withoutNode(c.withoutNode(n3.text(), n1), n2), "totem.cluster_uuid=2")
+	c.stop(n3)
+	n1.expect(n1.setting("a.b=c"), confapi.Done)
+	n3.provision(alone, firstKey)
+	n3.boot()
+	if c.world.RunFor(10 * time.Second); !n3.state().Quorate || !n1.state().Quorate {
+		t.Error("one of the clusters has no quorum")
+	}
+}
+
+func TestOnlyCommittedFilesSpread(t *testing.T) {
+	c := newCluster(t, 1, 3)
+	n1, n2, n3 := c.hosts[0], c.hosts[1], c.hosts[2]
+	c.stop(n2)
+	n1.expect(n1.setting("a.b=c"), confapi.Done)
+	committed := n1.text()
+
+	// n2 receives the committed file, although its only source has been edited.
+	c.stop(n1, n3)
+	n3.files[confPath] = c.edit(committed, "x.y=z")
+	n3.boot()
+	n2.boot()
+	if c.world.RunFor(10 * time.Second); !bytes.Equal(n2.text(), committed) {
+		t.Fatalf("n2 has:\n%s", n2.text())
+	}
+
+	// A higher revision spreads neither by itself, nor with the next change on that node.
+	n1.boot()
+	c.stop(n3)
+	n3.files[confPath] = c.edit(committed, "x.y=z", confapi.RevisionKey+"=9-0")
+	n3.boot()
+	c.world.RunFor(20 * time.Second)
+	n3.expect(n3.setting("a.b=d"), confapi.NeedsForce, "Kind:overwrite")
+	if !bytes.Equal(n1.text(), committed) || !bytes.Equal(n2.text(), committed) {
+		t.Fatalf("n1 has:\n%s", n1.text())
+	}
+	n1.expect(accepting(n1.setting("a.b=d"), confapi.RiskOverwrite), confapi.Done)
+	if c.converge(); has(n3.text(), "x.y") {
+		t.Error("n3 keeps its edit")
+	}
+}
+
+func TestRisksOfKeys(t *testing.T) {
+	c := newCluster(t, 1, 4, "totem.cluster_uuid=1", "quorum.auto_tie_breaker=1")
+	n1 := c.hosts[0]
+	for setting, kind := range map[string]confapi.Kind{
+		"totem.cluster_name=other": confapi.RiskIdentity, "totem.cluster_uuid": confapi.RiskIdentity,
+		"totem.send_join=60000": confapi.RiskTimeout, "totem.fail_recv_const=1": confapi.RiskTimeout,
+		"totem.heartbeat_failures_allowed=1": confapi.RiskTimeout, "quorum.expected_votes_tracking=1": confapi.RiskVotes,
+		"quorum.auto_tie_breaker_node=highest": confapi.RiskSplitBrain, "resources.watchdog_device=/dev/watchdog": confapi.RiskWatchdog,
+		"totem.max_network_delay=60": "", "resources.watchdog_timeout=10": "", "quorum.wait_for_all=0": "", "totem.token=1000": "",
+	} {
+		req := n1.setting(setting)
+		if req.DryRun = true; kind != "" {
+			n1.expect(req, confapi.NeedsForce, "Kind:"+string(kind))
+		}
+		n1.expect(accepting(req, kind), confapi.Done)
+	}
+}
+
+func TestPendingRestart(t *testing.T) {
+	c := newCluster(t, 1, 1)
+	n1 := c.hosts[0]
+	for _, step := range [][2]string{
+		{"quorum.wait_for_all=1", "quorum.wait_for_all"}, {"system.sched_rr=no", "quorum.wait_for_all system.sched_rr"},
+		{"quorum.wait_for_all", "system.sched_rr"}, {"system.sched_rr=yes", ""},
+	} {
+		n1.expect(n1.setting(step[0]), confapi.Done)
+		c.await("the upgrade", n1.upgrade)
+		c.world.RunFor(time.Second)
+		if keys, _ := n1.keys.GetString("config.pending_restart"); keys != step[1] {
+			t.Errorf("after %s, a restart is pending for %q", step[0], keys)
+		}
+	}
+}

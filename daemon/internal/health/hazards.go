@@ -1,0 +1,44 @@
+package health
+
+import (
+	"os"
+
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/confapi"
+)
+
+// WatchdogOnly reports whether this host is fenced by sbd without a disk.
+func WatchdogOnly() bool {
+	timeout, file := watchdog("/")
+	text, _ := os.ReadFile(file) // without the file, sbd has no disk
+	return timeout != 0 && !sbdDisk.Match(text)
+}
+
+// Hazards returns the findings that a transaction must not bring about without the administrator's word.
+func Hazards(cfg *config.Config, db *icmap.Map) []confapi.Hazard { return hazards(cfg, db, "/") }
+
+func hazards(cfg *config.Config, db *icmap.Map, root string) (list []confapi.Hazard) {
+	if silenceObstacle(cfg, db) != "" {
+		cfg = withSilence(cfg, 0)
+	}
+	s := readStack(root, cib{})
+	add := func(key string, kind confapi.Kind, f finding) {
+		list = append(list, confapi.Hazard{Key: key, Finding: confapi.Finding{Kind: kind, Text: f.String()}})
+	}
+	for _, f := range examineWatchdog(&cfg.Totem.Params, deviceWait(cfg, db), &s) {
+		add(confapi.HazardSlowDetection, confapi.RiskWatchdog, f)
+	}
+	for _, f := range examineVotes(cfg, db, &s) {
+		switch {
+		case f.id == "unsafe-quorum" && s.sbdTimeout != 0:
+			add(f.what, confapi.RiskWatchdog, f)
+		case f.id == "unsafe-quorum":
+			add(f.what, confapi.RiskSplitBrain, f)
+		case s.sbdTimeout != 0 && votesOf(cfg) == 2:
+			f.why = "If either node fails, sbd resets the other."
+			add(confapi.HazardPair, confapi.RiskWatchdog, f)
+		}
+	}
+	return list
+}
