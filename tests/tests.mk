@@ -3,7 +3,7 @@
 FUZZTIME   ?= 10s
 SIM_MODES  := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING SERVICES KV RACES SITES
 # Each step is the arguments of one make.
-LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-config sim-mutants fuzz compare 'bench PAGE=' microbench
+LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
 export SEEDS SEED FIRST LOG DURATION
 
 # $(call run,TAGS,ARGUMENTS) is go test with a summary. Tests mostly wait, so many run at once; the harness limits the load.
@@ -17,7 +17,7 @@ LONGEST := $(addprefix ./tests/,capi interop netns packages platforms sim)
 GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop
-.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-config sim-mutants chaos soak compare bench microbench
+.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-config sim-mutants admin chaos soak compare bench microbench
 $(TIERS): SHELL := bash
 $(TIERS): .SHELLFLAGS := -o pipefail -c
 
@@ -88,6 +88,9 @@ sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 
 sim-config: ## configuration transactions under faults: ten in each of SEEDS (default 1000) simulated clusters, or replay SEED=x
 	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/confsync
+
+admin: modules ## a random administrator on real nodes: 50 OPERATIONS in each of SEEDS (default 40), or replay SEED=x
+	SEEDS=$(or $(SEEDS),40) OPERATIONS=$(or $(OPERATIONS),50) $(GO) test -tags system -count=1 -timeout 0 -parallel 6 -v -run 'TestAdministrator$$' ./tests/ctl
 
 chaos: modules ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
 	$(GO) test -tags system,long -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns

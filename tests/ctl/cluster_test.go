@@ -35,7 +35,16 @@ const (
 	key  = "authkey"
 )
 
-func TestMain(m *testing.M) { netns.Main(m) }
+// clients, unless nil, is what this process runs on a node in place of the tests.
+var clients func()
+
+func TestMain(m *testing.M) {
+	if clients != nil {
+		clients()
+		return
+	}
+	netns.Main(m)
+}
 
 type cluster struct {
 	*netns.Cluster

@@ -5,5 +5,5 @@
 //	sh    commands; a first line such as "# On node1, node2" names the nodes that run them
 //	text  lines that the preceding commands must print; those commands are repeated until they do
 //
-// "corosyncctl join TOKEN" stands for the command that the last invitation has printed.
+// "corosyncctl join -" receives the line that the last invitation has printed.
 package manual
