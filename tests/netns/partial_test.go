@@ -72,6 +72,9 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 			opt.Daemons = append(opt.Daemons, GoDaemon(t))
 		}
 	}
+	if name == "pair" { // load can change the token's route, and a ring survives the fault of two nodes that are not neighbours on it
+		opt.Totem = []KV{{"token_shortcuts", "off"}}
+	}
 	c := New(t, opt)
 	c.UpAndFormed(formTimeout)
 	for _, n := range c.Nodes {
