@@ -65,7 +65,7 @@ func newMachines(t *testing.T, opt netns.Options) cluster {
 	}
 	c := cluster{netns.New(t, opt), t, []string{"env", "PATH=" + path + os.Getenv("PATH"), "TMPDIR=/run"}}
 	for _, n := range c.Nodes {
-		if n.ID > opt.Listed {
+		if n.HideUnits(); n.ID > opt.Listed {
 			harness.Must(t, os.Remove(c.path(n.ID, conf)))
 			continue
 		}

@@ -22,7 +22,7 @@ func exampleNodes(t *testing.T) manual.Shell {
 	cluster := netns.New(t, netns.Options{Nodes: 4, Links: 2, Transport: netns.Knet, Daemon: netns.GoDaemon(t)})
 	bin, etc := t.TempDir(), t.TempDir()
 	const tool = "libcorosync-go/cmd/corosync-"
-	installPrograms(t, bin, "daemon/cmd/corosync", "daemon/cmd/corosyncctl", tool+"cfgtool", tool+"keygen", tool+"quorumtool", tool+"status")
+	installPrograms(t, bin, "daemon/cmd/corosync", "daemon/cmd/corosyncctl", tool+"cfgtool", tool+"keygen", tool+"plugin", tool+"quorumtool", tool+"status")
 	packaging, err := filepath.Abs(root + "/packaging")
 	must(t, err)
 	env := []string{"PATH=" + bin + ":/usr/bin:/bin", "NODES=" + etc, "UNITS=" + packaging + "/systemd", "PACKAGING=" + packaging}
@@ -44,6 +44,7 @@ func exampleNodes(t *testing.T) manual.Shell {
 			must(t, node.Netlink().AddrAdd(node.Link(fmt.Sprint("eth", link)), address))
 		}
 		node.Exec("hostname", name)
+		node.HideUnits()
 		output(t, run, name, `cp "$PACKAGING/etc/corosync.conf" /etc/corosync && corosync-keygen && systemctl start corosync`)
 	}
 	return run

@@ -203,6 +203,12 @@ func (n *Node) LimitShm(size string) {
 	n.Exec("mount", "-t", "tmpfs", "-o", "size="+size+",mode=1777", "tmpfs", "/dev/shm")
 }
 
+// HideUnits hides the host's systemd units, by which the daemon would find an enabled sbd.
+func (n *Node) HideUnits() {
+	n.c.t.Helper()
+	n.Exec("sh", "-c", "! test -d /etc/systemd || mount -t tmpfs units /etc/systemd")
+}
+
 // AsNobody before a command runs it without rights.
 const AsNobody = "setpriv --reuid 65534 --regid 65534 --clear-groups "
 
