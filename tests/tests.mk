@@ -90,7 +90,7 @@ sim-config: ## configuration transactions under faults: ten in each of SEEDS (de
 	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/confsync
 
 admin: modules ## a random administrator on real nodes: 50 OPERATIONS in each of SEEDS (default 40), or replay SEED=x
-	SEEDS=$(or $(SEEDS),40) OPERATIONS=$(or $(OPERATIONS),50) $(GO) test -tags system -count=1 -timeout 0 -parallel 6 -v -run 'TestAdministrator$$' ./tests/ctl
+	SEEDS=$(or $(SEEDS),40) OPERATIONS=$(or $(OPERATIONS),50) $(GO) test -tags system -count=1 -timeout 0 -parallel 4 -v -run 'TestAdministrator$$' ./tests/ctl
 
 chaos: modules ## random faults on corosync-go, upstream and mixed clusters: DURATION=1h in total, SEED=x to repeat
 	$(GO) test -tags system,long -count=1 -timeout 0 -v -run 'TestChaos$$' ./tests/netns

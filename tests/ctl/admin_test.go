@@ -112,7 +112,8 @@ func (a *admin) found() {
 	}
 }
 
-const quickSettings = "system.sched_rr=no system.move_to_root_cgroup=no totem.token=2000 totem.token_coefficient=0"
+// quickSettings shorten failure detection, and let the token rest between the writes.
+const quickSettings = "system.sched_rr=no system.move_to_root_cgroup=no totem.token=2000 totem.token_coefficient=0 totem.seqno_unchanged_const=2"
 
 // boot starts the clients of a machine, and its daemon if it has a configuration.
 func (a *admin) boot(id int, daemon bool) {

@@ -90,7 +90,7 @@ func (agent) write(ctx context.Context, note func(kind, detail string) error) er
 	}
 	defer func() { _ = client.Close() }()
 	host, _ := os.Hostname()
-	for ; ; time.Sleep(3 * sampleInterval) {
+	for ; ; time.Sleep(6 * sampleInterval) {
 		key := fmt.Sprintf("w/%s/%d", host, time.Now().UnixNano())
 		if _, err := client.Put(ctx, key, nil); err != nil {
 			return err
