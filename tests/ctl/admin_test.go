@@ -71,15 +71,14 @@ type admin struct {
 func newAdmin(t *testing.T, number uint64) *admin {
 	a := &admin{cluster: newMachines(t, netns.Options{Nodes: machines, Links: 2}), rnd: rand.New(rand.NewPCG(number, 70)), counts: map[string]int{}}
 	dir := t.TempDir()
-	const tool = "libcorosync-go/cmd/corosync-"
-	for _, pkg := range []string{"daemon/cmd/corosync", "daemon/cmd/corosyncctl", tool + "status", tool + "plugin", tool + "cfgtool"} {
+	for _, pkg := range lifePrograms {
 		if commit := os.Getenv("RELEASE"); commit != "" {
 			netns.Install(t, dir, release.Program(t, commit, pkg))
 		} else {
 			netns.Install(t, dir, netns.BuildGo(t, pkg))
 		}
 	}
-	a.env = append(a.env, "PATH="+dir+":"+os.Getenv("PATH"))
+	a.usePrograms(dir)
 	return a
 }
 
@@ -105,15 +104,12 @@ func (a *admin) found() {
 	}
 	a.ctl(1, done, "init --name "+production+" --link 10.77.0.1 "+quickSettings)
 	a.ctl(1, done, "kv enable")
-	a.sh(1, done, `(corosyncctl config show; printf 'service {\nname: openais_lck\n}\n') | corosyncctl config apply - && corosync-cfgtool --load openais_lck`)
+	a.sh(1, done, enableLocks)
 	a.takeSnapshot(1)
 	for id := 2; id <= leastNodes+a.rnd.IntN(2); id++ {
 		a.ctl(id, done, a.invite(1))
 	}
 }
-
-// quickSettings shorten failure detection, and let the token rest between the writes.
-const quickSettings = "system.sched_rr=no system.move_to_root_cgroup=no totem.token=2000 totem.token_coefficient=0 totem.seqno_unchanged_const=2"
 
 // boot starts the clients of a machine, and its daemon if it has a configuration.
 func (a *admin) boot(id int, daemon bool) {

@@ -53,16 +53,20 @@ func rollingUpgrades(t *testing.T, commit string) {
 			t.Parallel()
 			rollingUpgrade(t, commit, true, replaceNode)
 		})
+		t.Run(commit+"/durable with a UUID", func(t *testing.T) {
+			t.Parallel()
+			rollingUpgrade(t, commit, true, replaceNode, netns.KV{Key: "cluster_uuid", Value: "0123456789abcdef"})
+		})
 	}
 }
 
-func rollingUpgrade(t *testing.T, commit string, durable bool, activate func(*netns.Cluster, *netns.Node)) {
+func rollingUpgrade(t *testing.T, commit string, durable bool, activate func(*netns.Cluster, *netns.Node), totem ...netns.KV) {
 	mixedProtocol := cmp.Or(map[string]string{release.Second: "protocol 1", release.Third: "protocol 2"}[commit], "protocol 3")
 	var released, current []string
 	for _, pkg := range []string{daemonPackage, pluginPackage, cfgtoolPackage, kvPackage} {
 		released, current = append(released, release.Program(t, commit, pkg)), append(current, netns.BuildGo(t, pkg))
 	}
-	opt := netns.Options{Nodes: 3, TokenMS: 3000}
+	opt := netns.Options{Nodes: 3, TokenMS: 3000, Totem: totem}
 	for range opt.Nodes {
 		dir := t.TempDir()
 		netns.Install(t, dir, released...)
