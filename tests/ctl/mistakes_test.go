@@ -104,6 +104,6 @@ func fullDisk(c cluster) {
 func twoAdministrators(c cluster) {
 	c.write(3, "new", strings.Replace(c.read(3, conf), "hires", "on", 1))
 	c.together(map[int]string{1: "config set totem.token=5000", 2: "config set logging.fileline=on"})
-	c.ctl(3, needsForce, "config apply /etc/corosync/new", "another administrator")
+	c.ctl(3, needsForce, "config apply /etc/corosync/new", "undo the changes of logging.fileline, totem.token")
 	c.ctl(3, done, "config unset totem.token logging.fileline", "-\ttoken: 5000", "-\tfileline: on")
 }

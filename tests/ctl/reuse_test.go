@@ -4,7 +4,7 @@ package ctl
 
 import (
 	"os"
-	"strings"
+	"regexp"
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/netns"
@@ -69,13 +69,12 @@ func TestNewcomerByHandLosesItsHistory(t *testing.T) {
 		c.ctl(id, done, join)
 	}
 	c.ctl(1, done, "kv put old 1")
-	c.ctl(1, done, "snapshot save corosync_kv /run/backup")
 	whole := c.read(1, conf)
-	c.sh(4, done, "corosyncctl snapshot save corosync_kv /run/backup && corosyncctl disable")
+	c.ctl(4, done, "snapshot save corosync_kv /run/backup")
 	c.stop(4)
 	c.Partition([]int{1, 2, 3}, []int{4})
-	c.write(4, conf, strings.Replace(whole, "quorum {", "quorum {\nexpected_votes: 1", 1))
-	c.sh(4, done, "corosync && corosync-quorumtool -e 1 && until corosyncctl snapshot restore --force corosync_kv /run/backup; do sleep 1; done")
+	c.write(4, conf, regexp.MustCompile(`node {\s*name: n[123][^}]*}`).ReplaceAllString(whole, ""))
+	c.sh(4, done, "corosync && until corosyncctl snapshot restore --force corosync_kv /run/backup; do sleep 1; done")
 	c.ctl(4, done, "kv put drill 1")
 	c.stop(4)
 	c.ctl(1, done, "remove n4")
@@ -99,8 +98,9 @@ func TestOnlyCopyCannotBeRemoved(t *testing.T) {
 	c.sh(1, done, "tc qdisc add dev eth0 root tbf rate 2mbit burst 32k latency 100ms")
 	c.Node(2).Spawn("join", c.argv("exec >/run/join 2>&1; corosyncctl "+c.invite(1)+"; echo status $?")...)
 	c.awaitLine(2, "join", "Receiving the state of corosync_kv")
-	c.ctl(2, refused, "ok-to-stop n1", "no complete copy of corosync_kv")
-	c.ctl(2, needsForce, "remove n1", `\[data\]`)
+	for _, command := range []string{"ok-to-stop n1", "remove n1 --accept member"} { // the queue can delay the answers of n1
+		c.sh(2, done, "until corosyncctl "+command+" >/run/out 2>&1 && exit 1; grep 'no complete copy of corosync_kv' /run/out; do :; done")
+	}
 
 	c.sh(1, done, "tc qdisc del dev eth0 root")
 	c.awaitLine(2, "join", "status 0")

@@ -30,6 +30,9 @@ func (s *session) departureRisks(ctx context.Context, nodes []uint32) ([]confapi
 	var verdict struct{ Risks *[]confapi.Finding }
 	switch {
 	case json.Unmarshal(out, &verdict) == nil && verdict.Risks != nil:
+		if unknown := without(*verdict.Risks, confapi.Risks...); len(unknown) > 0 && !s.force {
+			return nil, fail(confapi.Busy, "cannot check whether the node can go: %s", describe(unknown))
+		}
 		return *verdict.Risks, nil
 	case s.force && ctx.Err() == nil:
 		return nil, nil

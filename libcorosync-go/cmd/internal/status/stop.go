@@ -33,6 +33,7 @@ const (
 	riskData    = "data"
 	riskJobs    = "jobs"
 	riskFencing = "fencing"
+	riskUnknown = "unknown" // any of them may apply
 )
 
 // stopPatterns are the keys that the answer needs.
@@ -64,7 +65,7 @@ func (c *Cluster) okToStop(nodes []uint32) *StopVerdict {
 	v, stay := newVerdict(nodes), c.staying(nodes)
 	switch {
 	case c.Still:
-		v.refuse(riskMember, ringStalled)
+		v.refuse(riskUnknown, ringStalled)
 	case !c.Quorate:
 		v.refuse(riskQuorum, "This partition has no quorum. Ask a node of the quorate partition, if there is one.")
 	case len(stay) == c.members():
@@ -81,7 +82,7 @@ func (c *Cluster) okToRemove(nodes []uint32) *StopVerdict {
 	v, stay := newVerdict(nodes), c.staying(nodes)
 	switch {
 	case c.Still:
-		v.refuse(riskMember, ringStalled)
+		v.refuse(riskUnknown, ringStalled)
 	case len(stay) == c.members():
 		c.predictWaits(v)
 	default:
