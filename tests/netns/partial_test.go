@@ -73,7 +73,7 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 		}
 	}
 	if name == "pair" { // load can change the token's route, and a ring survives the fault of two nodes that are not neighbours on it
-		opt.Totem = []KV{{"token_shortcuts", "off"}}
+		opt.Totem = []KV{{Key: "token_shortcuts", Value: "off"}}
 	}
 	c := New(t, opt)
 	c.UpAndFormed(formTimeout)
