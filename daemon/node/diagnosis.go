@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"net/netip"
@@ -158,7 +159,7 @@ func (n *Node) inspect() {
 	if report := n.env.Diagnosis.Inspect; report != nil {
 		c := Condition{Config: n.config, Rejected: r.Rejected(), Stuck: r.Stuck() != nil, Stall: r.Stuck(), Relayed: relayed}
 		if n.configSync != nil {
-			c.Behind, c.Outdated = n.configSync.Behind(), n.configSync.Outdated()
+			c.Behind, c.Outdated = cmp.Or(n.configSync.Behind(), n.configSync.Undecided()), n.configSync.Outdated()
 		}
 		if n.nozzle != nil {
 			c.NozzleFailure = n.nozzle.Failure()

@@ -24,7 +24,7 @@ func TestFormatVersion1(t *testing.T) {
 	must(t, err)
 	want := Record{1, 5, Revision{3, 0xab}, Revision{5, 0xcd}, "00ff", &Switch{
 		Crypto{"nss", "aes256", "sha256", []byte("old")}, Crypto{"nss", "aes128", "sha512", []byte("new")},
-	}, nil}
+	}, nil, nil}
 	if !reflect.DeepEqual(record, want) {
 		t.Errorf("the record is %+v", record)
 	}

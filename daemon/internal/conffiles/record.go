@@ -25,6 +25,8 @@ type Record struct {
 	Switch *Switch `json:"switch,omitempty"`
 	// Superseded is set once the node knows of a quorate ring with a later revision.
 	Superseded *Superseded `json:"superseded,omitempty"`
+	// Undecided has the votes of the staged revision by node ID, if a tie breaker decides on them and the outcome is unknown.
+	Undecided map[uint32]uint32 `json:"undecided,omitempty"`
 }
 
 // Superseded applies as long as the node has the file that it had then.

@@ -92,7 +92,7 @@ func (s Store) stageState(c *Change) error {
 		return err
 	}
 	after := c.Record
-	after.Installed, after.Superseded = after.Staged, nil
+	after.Installed, after.Superseded, after.Undecided = after.Staged, nil, nil
 	return s.stageRecord(after)
 }
 

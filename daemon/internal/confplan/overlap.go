@@ -2,6 +2,7 @@ package confplan
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"sort"
@@ -129,6 +130,22 @@ func (b ballot) toward(goal ballot, isMember func(uint32) bool) ballot {
 
 // SameVotes reports whether two files have the same majorities.
 func SameVotes(a, b []byte) bool { return ballotOf(a).equal(ballotOf(b)) }
+
+// Votes returns a text that files share if they have the same majorities.
+func Votes(text []byte) []byte {
+	b := ballotOf(text)
+	maps.DeleteFunc(b.votes, func(_ uint32, votes int64) bool { return votes == 0 })
+	return fmt.Append(nil, b.votes, b.surplus)
+}
+
+// ChangesTies reports whether the votes change beside a tie breaker. Half of them can be a quorum then, so no steps overlap.
+func ChangesTies(running, next []byte) bool {
+	breaksTies := func(text []byte) bool {
+		value, set := confedit.Get(text, tieBreakerKey)
+		return set && value != "0"
+	}
+	return (breaksTies(running) || breaksTies(next)) && !SameVotes(running, next)
+}
 
 // FirstStep returns nil if the majorities of the running file and the next one overlap. Otherwise it returns the running file
 // with the votes of the first of several steps, each of which overlaps the one before. possible is false if there are no such steps.

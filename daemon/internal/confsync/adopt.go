@@ -79,11 +79,12 @@ func (s *Sync) adopt(entry confapi.Entry, keyFingerprint string) {
 	s.adopting = true
 	var file *confplan.File
 	var previous confapi.Entry
+	var changesVotes bool
 	s.write(func() error {
 		if err := store.Obstacle(); err != nil {
 			return err
 		}
-		file, previous = s.env.Machine.Read(entry.Text, key), store.Latest()
+		file, previous, changesVotes = s.env.Machine.Read(entry.Text, key), store.Latest(), !confplan.SameVotes(change.Running, entry.Text)
 		return installValid(store, change, file, uint32(s.self))
 	}, func(err error) {
 		if err != nil {
@@ -96,7 +97,7 @@ func (s *Sync) adopt(entry confapi.Entry, keyFingerprint string) {
 		}
 		s.record = change.Record
 		s.installed(change)
-		s.activate(file)
+		s.activate(file, changesVotes)
 	})
 }
 
@@ -117,21 +118,24 @@ func installValid(store conffiles.Store, change *conffiles.Change, file *confpla
 }
 
 // activate waits for a reload, which may have read the previous file.
-func (s *Sync) activate(file *confplan.File) {
+func (s *Sync) activate(file *confplan.File, changesVotes bool) {
 	if s.env.Occupied() {
-		s.env.Turns.After(tickInterval, func() { s.activate(file) })
+		s.env.Turns.After(tickInterval, func() { s.activate(file, changesVotes) })
 		return
 	}
 	s.adopting = false
 	_, _, err := file.Candidate.Preview(s.env.Keys(), s.env.Config())
+	if err == nil && changesVotes {
+		s.announceChange(file.AtStart)
+	}
 	if err == nil {
 		err = s.apply(file.Candidate, false)
 	}
+	defer s.announce(s.env.Ring().Seq, s.env.Members())
 	if err != nil {
 		s.lagBehind(s.record.Installed, fmt.Errorf("it is installed, but needs 'systemctl restart corosync': %w", err))
 		return
 	}
 	s.env.Log.Noticef("Caught up with configuration revision %d", s.record.Installed.Number)
 	s.forgetPeers()
-	s.announce(s.env.Ring().Seq, s.env.Members())
 }

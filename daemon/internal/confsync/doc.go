@@ -8,6 +8,7 @@
 //	catchup.go    revisions and files exchanged outside the ring; adopt.go installs them
 //	steps.go      splits a change of votes, so that old and new majorities overlap
 //	veto.go       denies quorum to a node or ring whose votes are out of date
+//	notice.go     tells a node outside the ring that its revision is superseded
 //	isolate.go    keeps a node with an old nodelist from displacing members
 //	transport.go  the settings and keys that the transport uses; seal.go transfers a new key
 //

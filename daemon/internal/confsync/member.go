@@ -130,6 +130,7 @@ func (s *Sync) stage(t *transaction) {
 	}
 	var candidate *config.Candidate
 	s.write(func() (err error) {
+		t.breaksTies = confplan.ChangesTies(change.Running, t.Text)
 		change.Entry.Text, err = conffiles.Stamp(t.Text, t.revision(), t.decision.ConfigVersion)
 		if err == nil && t.private != nil {
 			change.Key, err = openKey(t.private, t.decision.Sealed[s.self])
@@ -162,6 +163,9 @@ func (s *Sync) stageFiles(t *transaction, change *conffiles.Change) (err error) 
 	if !t.next.Crypto.Equal(&running.Crypto) {
 		s.record.Switch = &conffiles.Switch{From: conffiles.Crypto(running.Crypto), To: conffiles.Crypto(t.next.Crypto)}
 	}
+	if t.breaksTies {
+		s.record.Undecided = votesOf(t.next)
+	}
 	change.Record = s.record
 	s.write(func() error { return t.store.Stage(change) }, func(err error) {
 		if err = cmp.Or(err, s.retune()); err != nil {
@@ -178,7 +182,7 @@ func (s *Sync) commit(t *transaction) {
 	if !t.confirmed {
 		return // only a forged report leads here
 	}
-	s.standing.opinions = nil
+	s.standing.opinions, s.standing.undecided = nil, false
 	applyErr := s.apply(t.candidate, true)
 	s.env.Log.Noticef("Configuration revision %d, requested on %s: %q", t.decision.Number, s.name(t.coordinator), t.Summary)
 	s.installing = true
@@ -199,7 +203,7 @@ func (s *Sync) commit(t *transaction) {
 }
 
 func (s *Sync) installed(c *conffiles.Change) {
-	s.record.Installed, s.record.Superseded, s.latest = c.Record.Staged, nil, c.Entry
+	s.record.Installed, s.record.Superseded, s.record.Undecided, s.latest = c.Record.Staged, nil, nil, c.Entry
 }
 
 // undo removes what a transaction has staged. The new key stays usable if another member may have committed it.
@@ -209,6 +213,9 @@ func (s *Sync) undo(t *transaction, r *confapi.Response) {
 	}
 	if r.Outcome != confapi.Uncertain {
 		s.record.Switch = t.previous
+	}
+	if r.Outcome != confapi.Uncertain && t.breaksTies {
+		s.record.Undecided = nil
 	}
 	s.write(func() error {
 		t.store.Discard()

@@ -3,11 +3,14 @@ package confsync_test
 import (
 	"bytes"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
+	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/tests/seed"
 )
@@ -37,6 +40,57 @@ func TestInterruptedChangeOfVotes(t *testing.T) {
 		}
 		c.net.Heal()
 		c.converge()
+	}
+}
+
+// n4 gains or loses its vote. Two nodes lose power at each write in turn, meet without the others, and then catch up.
+func TestInterruptedChangeOfOneVote(t *testing.T) {
+	for _, x := range []struct {
+		tieBreaker, votes, change string
+		crashed                   []simnet.ID
+	}{
+		{"0", "1", "0", []simnet.ID{1, 4}}, // n1 must not add the old vote of n4 to its new one
+		{"1", "1", "0", []simnet.ID{1, 4}},
+		{"1", "0", "1", []simnet.ID{2, 3}}, // their two of three votes against a tie
+	} {
+		for write, crashed := 1, true; crashed; write++ {
+			c := newCluster(t, uint64(write), 4, "quorum.auto_tie_breaker="+x.tieBreaker)
+			c.hosts[0].expect(forced(c.hosts[0].setting("node.n4.quorum_votes="+x.votes)), confapi.Done)
+			others := slices.DeleteFunc([]simnet.ID{1, 2, 3, 4}, func(id simnet.ID) bool { return slices.Contains(x.crashed, id) })
+			a, b, via := c.hosts[x.crashed[0]-1], c.hosts[x.crashed[1]-1], c.hosts[others[0]-1]
+			a.crashIn, b.crashIn = write, write
+			via.request(forced(via.setting("node.n4.quorum_votes=" + x.change)))
+			crashed, a.crashIn, b.crashIn = !a.up(), 0, 0
+			c.net.Partition(x.crashed, others)
+			a.boot()
+			b.boot()
+			if c.world.RunFor(30 * time.Second); a.state().Quorate && via.state().Quorate {
+				t.Fatalf("%+v: a crash at write %d leaves two quorums", x, write)
+			}
+			c.net.Heal()
+			c.converge()
+			if record, err := (conffiles.Store{Disk: &a.disk, StateDir: config.DefaultStateDir}).Load(); err != nil || record.Undecided != nil {
+				t.Errorf("%+v, write %d: %v has %+v, %v", x, write, a, record, err)
+			}
+		}
+	}
+}
+
+// With a device or a tie breaker, half of the nodes can have quorum. A node that only lacks another setting must not end that.
+func TestOutdatedMemberCostsNoQuorum(t *testing.T) {
+	c := newCluster(t, 1, 6, "quorum.auto_tie_breaker=1")
+	n1, n2, n3 := c.hosts[0], c.hosts[1], c.hosts[2]
+	c.stop(n3)
+	n1.expect(n1.setting("a.b=c"), confapi.Done)
+	n3.full = true
+	n3.boot()
+	c.world.RunFor(30 * time.Second)
+	for _, h := range c.hosts[3:6] {
+		c.stop(h)
+		c.world.RunFor(30 * time.Second)
+	}
+	if !n1.state().Quorate || !n2.state().Quorate || has(n3.text(), "a.b") {
+		t.Errorf("n1 has %+v", n1.state())
 	}
 }
 

@@ -31,17 +31,18 @@ type transaction struct {
 	reports     map[totem.NodeID]*report // of this round
 	decision    decision
 
-	timeout   clock.Timer
-	valid     bool // this member has found no error
-	split     split
-	private   hpke.PrivateKey
-	candidate *config.Candidate
-	next      *config.Config
-	change    *conffiles.Change // set once staging has begun
-	store     conffiles.Store
-	previous  *conffiles.Switch // of the record, before staging
-	trial     *trial
-	confirmed bool // this member has sent the report that lets any member commit
+	timeout    clock.Timer
+	valid      bool // this member has found no error
+	split      split
+	breaksTies bool // see confplan.ChangesTies
+	private    hpke.PrivateKey
+	candidate  *config.Candidate
+	next       *config.Config
+	change     *conffiles.Change // set once staging has begun
+	store      conffiles.Store
+	previous   *conffiles.Switch // of the record, before staging
+	trial      *trial
+	confirmed  bool // this member has sent the report that lets any member commit
 }
 
 func (t *transaction) revision() conffiles.Revision {

@@ -1,44 +1,32 @@
 package confsync
 
 import (
-	"encoding/json"
-	"fmt"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conffiles"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-const (
-	noticeInterval = 2 * tickInterval
-	// StartDelay is how long a starting node that has quorum by itself listens for notices.
-	StartDelay = 3 * noticeInterval
-	// noticeMembers bounds the size of a notice.
-	noticeMembers = 32
-)
-
 // standing is what this node knows of revisions that could make its votes wrong.
 type standing struct {
-	opinions map[totem.NodeID]opinion // in this ring
-	vetoed   bool                     // as votequorum knows it
-	since    clock.Instant            // of the notice that has superseded the file; 0 if it is to be reported at once
+	opinions  map[totem.NodeID]opinion // in this ring
+	undecided bool                     // see opinion
+	vetoed    bool                     // as votequorum knows it
+	since     clock.Instant            // of the notice that has superseded the file; 0 if it is to be reported at once
 }
 
 // opinion is a member's view of a new ring. It is sent before the member's votes, so it arrives before quorum is decided.
 type opinion struct {
 	Revision conffiles.Revision `json:"revision"`
+	// Votes is as in runningFile. It is empty while the sender changes its votes, of which the ring may count either.
+	Votes string `json:"votes"`
 	// Majority says that the members have most votes in the nodelist of that revision.
 	Majority bool `json:"majority"`
-}
-
-// notice tells a node outside a quorate ring which revision that ring has.
-type notice struct {
-	Cluster  string             `json:"cluster"` // a fingerprint of the name
-	UUID     string             `json:"uuid,omitempty"`
-	Revision conffiles.Revision `json:"revision"`
-	Members  []totem.NodeID     `json:"members"`
+	// Undecided says that they have not in the one that the sender has staged, and that other nodes may have committed.
+	Undecided bool `json:"undecided,omitempty"`
 }
 
 // Open reads the record of a starting daemon before it can decide on quorum, and reports whether transactions can change its
@@ -52,32 +40,62 @@ func (s *Sync) Open() bool {
 }
 
 // Veto reports whether this node must not have quorum, whatever the votes of its ring are. That is so while another ring has
-// quorum with a later revision, and while members with different revisions lack a majority by the latest one. Their own votes
-// would add up to a number that is right in neither revision.
+// quorum with a later revision, and while members with different votes lack a majority by the latest ones. Their own votes
+// would add up to a number that is right in neither revision. See also Undecided.
 func (s *Sync) Veto() bool {
-	s.standing.vetoed = s.superseded() != nil || s.disputed()
+	s.standing.vetoed = s.superseded() != nil || s.disputed() || s.Undecided() != ""
 	return s.standing.vetoed
 }
 
-func (s *Sync) superseded() *conffiles.Superseded {
-	if x := s.record.Superseded; x != nil && x.Revision == s.running().revision && x.Digest == s.running().digest {
-		return x
-	}
-	return nil
-}
-
+// disputed leaves manual edits alone, which keep their revision.
 func (s *Sync) disputed() bool {
-	var latest opinion
-	for _, o := range s.standing.opinions {
-		if o.Revision.After(latest.Revision) {
+	all := slices.Collect(maps.Values(s.standing.opinions))
+	if len(all) == 0 {
+		return false
+	}
+	if s.enabled && !s.committed() { // it announces nothing
+		all = append(all, opinion{Votes: s.running().votes, Majority: true})
+	}
+	latest := all[0]
+	for _, o := range all {
+		if o.Revision.After(latest.Revision) || o.Revision == latest.Revision && !o.Majority && (latest.Majority || o.Votes < latest.Votes) {
 			latest = o
 		}
 	}
-	mixed := s.enabled && latest.Revision.After(s.newest())
+	return !latest.Majority && slices.ContainsFunc(all, func(o opinion) bool {
+		return o.Votes == "" || o.Revision != latest.Revision && o.Votes != latest.Votes
+	})
+}
+
+// Undecided returns why the ring has no quorum after an interrupted change of votes beside a tie breaker, or "". As in joint
+// consensus, a ring with a node that has staged the new votes needs most of those too.
+func (s *Sync) Undecided() string {
+	undecided := s.standing.undecided
 	for _, o := range s.standing.opinions {
-		mixed = mixed || o.Revision != latest.Revision
+		undecided = undecided || o.Undecided
 	}
-	return mixed && !latest.Majority
+	if !undecided {
+		return ""
+	}
+	return "a change of votes was interrupted, and the missing nodes may have quorum with it, so these members refuse quorum"
+}
+
+func votesOf(c *config.Config) map[uint32]uint32 {
+	votes := map[uint32]uint32{}
+	for i := range c.Nodes {
+		votes[c.Nodes[i].NodeID] = c.Nodes[i].Votes
+	}
+	return votes
+}
+
+func haveMost(members []totem.NodeID, votes map[uint32]uint32) bool {
+	var present, all uint64
+	for id, n := range votes {
+		if all += uint64(n); slices.Contains(members, totem.NodeID(id)) {
+			present += uint64(n)
+		}
+	}
+	return 2*present > all
 }
 
 func (s *Sync) reviewVeto() {
@@ -86,26 +104,23 @@ func (s *Sync) reviewVeto() {
 	}
 }
 
-// promised returns the number that the next revision must exceed.
-func (s *Sync) promised() uint64 {
-	if x := s.superseded(); x != nil {
-		return max(s.record.Promised, x.By.Number)
-	}
-	return s.record.Promised
-}
-
 // announce sends this node's opinion of a ring.
 func (s *Sync) announce(ring uint64, members []totem.NodeID) {
+	s.standing.undecided = s.record.Undecided != nil && s.record.Staged.After(s.running().revision) && !haveMost(members, s.record.Undecided)
 	if s.reviewVeto(); len(members) < 2 || !s.Following() || !s.committed() {
 		return
 	}
-	var present, all uint64
-	for _, n := range s.env.Config().Nodes {
-		if all += uint64(n.Votes); slices.Contains(members, totem.NodeID(n.NodeID)) {
-			present += uint64(n.Votes)
-		}
+	f := s.running()
+	s.multicast(&ordered{Ring: ring, Opinion: &opinion{f.revision, f.votes, haveMost(members, votesOf(s.env.Config())), s.standing.undecided}})
+}
+
+// announceChange precedes the use of a revision with other votes that this node has fetched.
+func (s *Sync) announceChange(next *config.Config) {
+	if members := s.env.Members(); len(members) > 1 {
+		o := opinion{Revision: s.record.Installed, Majority: haveMost(members, votesOf(next))}
+		s.multicast(&ordered{Opinion: &o})
+		s.takeOpinion(s.self, o)
 	}
-	s.multicast(&ordered{Ring: ring, Opinion: &opinion{s.running().revision, 2*present > all}})
 }
 
 func (s *Sync) takeOpinion(from totem.NodeID, o opinion) {
@@ -117,70 +132,17 @@ func (s *Sync) takeOpinion(from totem.NodeID, o opinion) {
 		s.record.Superseded = nil
 		s.saveAlarm.Set(s.env.Turns.Now())
 	}
-	s.reviewVeto()
-}
-
-// Notice returns the notice for nodes outside the ring, or nil if there is nothing to tell.
-func (s *Sync) Notice() []byte {
-	if s.loading || s.retired || s.running().revision.Number == 0 || !s.committed() || s.obstacle() != nil || !s.env.Quorate() {
-		return nil
-	}
-	n, members := s.identity(), s.env.Members()
-	n.Revision, n.Members = s.running().revision, members[:min(len(members), noticeMembers)]
-	return encode(n)
-}
-
-func (s *Sync) identity() notice {
-	n := notice{Cluster: fingerprint([]byte(s.env.Config().Totem.ClusterName))}
-	if uuid := s.running().uuid; uuid != "" {
-		n.UUID = fingerprint([]byte(uuid))
-	}
-	return n
-}
-
-func (s *Sync) notify(id totem.NodeID, p *peer) {
-	if now := s.env.Turns.Now(); !s.isMember(id) && !now.Before(p.notifyAt) {
-		p.notifyAt = now.Add(noticeInterval - time.Millisecond)
-		s.env.Notify(id, s.Notice())
-	}
-}
-
-// Noticed takes a notice.
-func (s *Sync) Noticed(body []byte) {
-	var n notice
-	if json.Unmarshal(body, &n) == nil {
-		s.env.Turns.Next(func() { s.takeNotice(&n) })
-	}
-}
-
-func (s *Sync) takeNotice(n *notice) {
-	if !s.Following() || s.superseded() != nil || !n.Revision.After(s.newest()) {
-		return
-	}
-	own := s.identity()
-	related := n.Cluster == own.Cluster
-	if n.UUID != "" && own.UUID != "" {
-		related = n.UUID == own.UUID
-	}
-	// Rings with a common member do not both exist: one of the two nodes has yet to notice a membership change.
-	if !related || slices.Contains(n.Members, s.self) || slices.ContainsFunc(n.Members, s.isMember) {
-		return
-	}
-	s.record.Superseded = &conffiles.Superseded{By: n.Revision, Revision: s.running().revision, Digest: s.running().digest}
-	s.saveAlarm.Set(s.env.Turns.Now())
-	s.standing.since = s.env.Turns.Now()
-	if votes := s.env.Votes(nil); votes != nil && votes.Quorate {
-		s.standing.since = 0
-		s.env.Log.Errorf("Giving up quorum: %s", s.Outdated())
+	if s.record.Undecided != nil && s.idle() && s.unanimous() { // nobody has committed it
+		s.record.Undecided = nil
+		s.saveAlarm.Set(s.env.Turns.Now())
 	}
 	s.reviewVeto()
 }
 
-// Outdated returns why this node has given up quorum, or "". A node that returns normally catches up before it is reported.
-func (s *Sync) Outdated() string {
-	x := s.superseded()
-	if x == nil || s.standing.since != 0 && s.env.Turns.Now().Sub(s.standing.since) < maxBackoff {
-		return ""
-	}
-	return fmt.Sprintf("this node has configuration revision %d, but its cluster is running without it at revision %d", x.Revision.Number, x.By.Number)
+// unanimous reports whether all listed nodes are members, and run this node's revision.
+func (s *Sync) unanimous() bool {
+	return !slices.ContainsFunc(s.env.Config().Nodes, func(n config.Node) bool {
+		o, present := s.standing.opinions[totem.NodeID(n.NodeID)]
+		return !present || o.Revision != s.running().revision
+	})
 }
