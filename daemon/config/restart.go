@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // NeedRestart lists, in sorted order, the keys that the candidate adds, changes or removes and that only a restart
@@ -90,9 +91,23 @@ func (c *Candidate) notePendingRestart(live *icmap.Map, old *Config) {
 		keys = append(keys, k.Name)
 		_ = live.SetString(prefixStarted+k.Name, started) // a full map only lacks the finding
 	}
+	for _, key := range c.NewServices(live) {
+		keys = append(keys, key)
+		_ = live.SetString(prefixStarted+key, "") // as above
+	}
 	if slices.Sort(keys); len(keys) == 0 {
 		_ = live.Delete(KeyPendingRestart)
 	} else {
 		_ = live.SetString(KeyPendingRestart, strings.Join(keys, " "))
 	}
+}
+
+// NewServices returns the keys service.NAME.program that have been added since the start. A reload starts only the key-value service.
+func (c *Candidate) NewServices(live *icmap.Map) (keys []string) {
+	for key := range c.m.All("service.") {
+		if strings.HasSuffix(key, ".program") && key != "service."+ipcmsg.KVService+".program" && (!live.Has(key) || live.Has(prefixStarted+key)) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }

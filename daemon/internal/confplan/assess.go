@@ -67,6 +67,7 @@ func Assess(d Daemon, base, file *File) Assessment {
 		a.links()
 		a.nextStart()
 		a.hazards()
+		a.sideEffects(d.Keys())
 	}
 	return a.Assessment
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/confapi"
 )
 
@@ -41,4 +42,16 @@ func voters(c *config.Config) (count int) {
 		count += int(min(c.Nodes[i].Votes, 1))
 	}
 	return count
+}
+
+// sideEffects warns of what the difference of the files does not show.
+func (a *assessor) sideEffects(live *icmap.Map) {
+	for _, key := range a.file.Candidate.NewServices(live) {
+		if name := strings.TrimSuffix(strings.TrimPrefix(key, "service."), ".program"); !live.Has(key) {
+			a.warn("the service %s starts with the daemon; to start it now, run 'corosync-cfgtool --load %[1]s' on each node", name)
+		}
+	}
+	if old, next := a.running.Totem.Token(), a.Next.Totem.Token(); next < old && a.running.Links[0].Configured && !a.Next.Links[0].Configured {
+		a.warn("the token timeout falls from %v to %v, because token_coefficient counts only the nodes of link 0", old, next)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/conffiles"
+	"github.com/corosync-go/corosync/daemon/internal/confplan"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -70,6 +71,11 @@ func (s *Sync) takeNotice(n *notice) {
 	}
 	// Rings with a common member do not both exist: one of the two nodes has yet to notice a membership change.
 	if !related || slices.Contains(n.Members, s.self) || slices.ContainsFunc(n.Members, s.isMember) {
+		return
+	}
+	// Unlisted nodes have either been added since, or been removed. A few removed ones must not stop the cluster.
+	listed := func(id totem.NodeID) bool { return confplan.Find(s.env.Config(), uint32(id)) != nil }
+	if !slices.ContainsFunc(n.Members, listed) && len(n.Members) < min(len(s.env.Config().Nodes)/2+1, noticeMembers) {
 		return
 	}
 	s.record.Superseded = &conffiles.Superseded{By: n.Revision, Revision: s.running().revision, Digest: s.running().digest}

@@ -137,6 +137,25 @@ func TestRestoredNodeHasNoQuorum(t *testing.T) {
 	})
 }
 
+// n4 is removed while it is cut off, and is then forced to a higher revision.
+func TestRemovedNodeCannotSupersedeTheCluster(t *testing.T) {
+	c := newCluster(t, 1, 4)
+	c.permitsTwoQuorums = true
+	n1, n2, n4 := c.hosts[0], c.hosts[1], c.hosts[3]
+	c.net.Partition([]simnet.ID{1, 2, 3}, []simnet.ID{4})
+	c.world.RunFor(30 * time.Second)
+	n1.expect(forced(n1.replacing(c.withoutNode(n1.text(), n4))), confapi.Done)
+	for _, votes := range []string{"5", "6", "7"} {
+		n4.expect(forced(n4.setting("node.n4.quorum_votes="+votes)), confapi.Done)
+	}
+	c.net.Heal()
+	n2.crash()
+	n2.boot()
+	if c.world.RunFor(30 * time.Second); !n1.state().Quorate || !n2.state().Quorate || !n4.state().Quorate {
+		t.Errorf("n1, n2 and n4 have quorum: %t, %t, %t", n1.state().Quorate, n2.state().Quorate, n4.state().Quorate)
+	}
+}
+
 func TestAnotherClusterWithTheSameKeyKeepsQuorum(t *testing.T) {
 	c := newCluster(t, 1, 3, "totem.cluster_uuid=1")
 	c.permitsTwoQuorums = true

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -24,16 +25,21 @@ func examineOutdated(cause string) []finding {
 	}
 	return []finding{{"config-outdated", cause,
 		"It was restored from an old copy, or removed while it was down, and refuses quorum.",
-		"Run corosyncctl invite on a member, and the command that it prints on this node."}}
+		"Run corosyncctl invite on a member, and the command that it prints on this node. If the others are gone for good, " +
+			"run corosyncctl config apply --accept quorum /etc/corosync/corosync.conf here."}}
 }
 
 // examineRestart reports settings that the daemon has loaded, but applies only at its next start.
 func examineRestart(db *icmap.Map) []finding {
-	keys, _ := db.GetString(config.KeyPendingRestart)
-	if keys == "" {
+	list, _ := db.GetString(config.KeyPendingRestart)
+	keys := slices.DeleteFunc(strings.Fields(list), func(key string) bool { // corosync-cfgtool --load may have started a new service
+		name, isService := strings.CutPrefix(key, "service.")
+		return isService && db.Has("runtime.components."+strings.TrimSuffix(name, "program")+"state")
+	})
+	if len(keys) == 0 {
 		return nil
 	}
-	return []finding{{"restart-pending", "the daemon has not applied the changes of " + strings.ReplaceAll(keys, " ", ", "),
+	return []finding{{"restart-pending", "the daemon has not applied the changes of " + strings.Join(keys, ", "),
 		"They take effect at its next start, which may be after a failure.",
 		"On one node at a time, restart corosync."}}
 }
