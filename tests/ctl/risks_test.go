@@ -34,6 +34,8 @@ func TestTheNextStart(t *testing.T) {
 	c.sh(2, done, "until "+pending+"; do sleep 0.2; done", "system.qb_ipc_type")
 	c.ctl(1, done, "config rollback")
 	c.sh(2, done, "while "+pending+"; do sleep 0.2; done")
+	c.sh(1, done, `(corosyncctl config show; printf 'service {\nname: openais_lck\n}\n') | corosyncctl config apply -`, "--load openais_lck")
+	c.sh(2, done, "until "+pending+"; do sleep 0.2; done", "service.openais_lck.program")
 }
 
 func TestTerminalAsks(t *testing.T) {
@@ -67,6 +69,11 @@ func TestRemoveWaitsForFencing(t *testing.T) {
 	}
 	c.sh(1, done, `until crm_mon -1 2>/dev/null | grep 'Online: . n1 n2 n3'; do sleep 0.5; done`)
 	c.sh(1, done, `cibadmin -C -o resources -X '<primitive id="switch" class="stonith" type="fence_absent"/>'`)
+	c.sh(1, done, `cibadmin -C -o resources -X '<clone id="all"><group id="g"><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/></group></clone>'`)
+	c.sh(1, done, `until crm_mon -1 | grep 'Started: . n1 n2 n3'; do sleep 0.5; done; crm_attribute -n maintenance-mode -v true`)
+	c.sh(1, refused, "corosync-status --ok-to-stop --for-good --node n3", "does not stop db on n3")
+	c.sh(1, done, "crm_attribute -n maintenance-mode -v false && corosync-status --ok-to-stop --for-good --node n3")
+
 	c.Partition([]int{1, 2}, []int{3})
 	c.WaitRing(timeout, 1, 2)
 	c.ctl(1, needsForce, "remove n3", `\[fencing\] Pacemaker is waiting for n3`)

@@ -236,6 +236,7 @@ func (j *joiner) giveUp(ctx context.Context, cause error) error {
 func (j *joiner) reportSuccess(done message) {
 	j.report.Node, j.report.NodeID, j.report.Revision, j.report.Plan = j.entry.Name, j.entry.ID, done.State.Revision, done.Plan
 	if done.Plan != nil {
+		warnOfTwoNode(done.Plan)
 		j.print(planText(done.Plan))
 	}
 	text := done.State.Text

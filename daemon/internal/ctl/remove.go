@@ -53,6 +53,7 @@ func (s *session) planRemoval(ctx context.Context, node confedit.Node) (attempt,
 	a, err := s.transact(ctx, r, keepFencing(deleting(node.ID)))
 	if a.Plan != nil { // one member and one vote less are the purpose
 		a.Plan.Risks = without(a.Plan.Risks, confapi.RiskMember, confapi.RiskVotes)
+		warnOfTwoNode(a.Plan)
 	}
 	if err == nil || a.Outcome == confapi.NeedsForce {
 		err = s.checkDropped(ctx, a, risksOf(err))
@@ -132,7 +133,14 @@ func (s *session) drain(ctx context.Context, node confedit.Node) error {
 	if err != nil {
 		return err
 	}
-	return s.retire(ctx, node)
+	if err := s.retire(ctx, node); err != nil || !nodestate.PacemakerRunning() {
+		return err
+	}
+	risks, err := s.departureRisks(ctx, []uint32{node.ID}) // a resource may have failed to stop
+	if err != nil {
+		return err
+	}
+	return s.weigh(slices.DeleteFunc(risks, func(f confapi.Finding) bool { return f.Kind != confapi.RiskFencing })...)
 }
 
 // retire makes a node give up its files, and waits until it has left the membership.

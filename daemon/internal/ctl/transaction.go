@@ -107,6 +107,16 @@ func (s *session) stepRequest(summary string) confapi.Request {
 // inherentRisks are the purpose of a join or a removal. Two nodes get two_node, of which the command warns.
 var inherentRisks = []confapi.Kind{confapi.RiskVotes, confapi.RiskLint, confapi.RiskSplitBrain}
 
+// warnOfTwoNode shows that risk as a warning, because the command does not ask for it.
+func warnOfTwoNode(p *confapi.Plan) {
+	for _, f := range p.Risks {
+		if f.Kind == confapi.RiskSplitBrain {
+			p.Warnings = append(p.Warnings, confapi.Finding{Nodes: f.Nodes, Text: f.Text})
+		}
+	}
+	p.Risks = without(p.Risks, confapi.RiskSplitBrain)
+}
+
 func responseError(res confapi.Response, accepted ...confapi.Kind) error {
 	causes := describe(res.Errors)
 	switch res.Outcome {

@@ -147,7 +147,7 @@ func (r *runner) judge(ctx context.Context, c *Cluster, nodes []uint32, forGood 
 	v := predict(nodes)
 	if !c.Still {
 		check(ctx, c, v)
-		r.checkFencing(ctx, c, v)
+		r.checkFencing(ctx, c, v, forGood)
 	}
 	return v
 }
