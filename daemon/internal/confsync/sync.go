@@ -268,6 +268,9 @@ func (s *Sync) Release() bool {
 	if s.txn != nil || s.client != nil || s.stepping || s.retired || s.adopting || len(s.jobs) > 0 || s.transport.due {
 		return false
 	}
+	if s.disputed() || s.Undecided() != "" { // the successor would not know the members' opinions
+		return false
+	}
 	s.dropAlternative() // the next tick restores it if the upgrade fails
 	return true
 }
