@@ -122,8 +122,12 @@ func TestFencingFailure(t *testing.T) {
 		t.Errorf("root cannot read the agent's output: %q", kept)
 	}
 
+	status := netns.BuildGo(t, "libcorosync-go/cmd/corosync-status")
+	awaitOutput(f.Cluster, holder, []string{status, "--ok-to-stop", "--for-good", "--node", other.Name}, "has not been fenced")
+
 	other.PowerOff()
 	holder.Exec(installed(holder, "corosync-fence"), "confirm", other.Name)
+	awaitOutput(f.Cluster, holder, []string{status, "--ok-to-stop", "--for-good", "--node", other.Name}, "It is safe")
 	f.awaitProgress(holder)
 	f.awaitIncidents(holder, ipcmsg.CauseFenceConfirmed, 1)
 	if journal := f.journal(heldLock); strings.Count(journal, "\n") != 1 {
