@@ -21,7 +21,7 @@ const (
 
 // notice tells a node outside a quorate ring which revision that ring has.
 type notice struct {
-	Cluster  string             `json:"cluster"` // a fingerprint of the name
+	Cluster  string             `json:"cluster"` // a digest of the name
 	UUID     string             `json:"uuid,omitempty"`
 	Revision conffiles.Revision `json:"revision"`
 	Members  []totem.NodeID     `json:"members"`
@@ -38,9 +38,9 @@ func (s *Sync) Notice() []byte {
 }
 
 func (s *Sync) identity() notice {
-	n := notice{Cluster: fingerprint([]byte(s.env.Config().Totem.ClusterName))}
+	n := notice{Cluster: conffiles.Digest([]byte(s.env.Config().Totem.ClusterName))}
 	if uuid := s.running().uuid; uuid != "" {
-		n.UUID = fingerprint([]byte(uuid))
+		n.UUID = conffiles.Digest([]byte(uuid))
 	}
 	return n
 }

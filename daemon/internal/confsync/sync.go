@@ -102,7 +102,7 @@ type runningFile struct {
 	digest   string
 	keyFile  string
 	uuid     string
-	votes    string // a fingerprint
+	votes    string // a digest
 }
 
 // New returns a Sync, which reads its record in the background.
@@ -121,7 +121,7 @@ func (s *Sync) running() *runningFile {
 		s.file = runningFile{of: c, text: c.Text}
 	default:
 		uuid, _ := confedit.Get(c.Text, confapi.UUIDKey)
-		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text), uuid, fingerprint(confplan.Votes(c.Text))}
+		s.file = runningFile{c, c.Text, conffiles.RevisionOf(c.Text), conffiles.Digest(c.Text), confplan.KeyFile(c.Text), uuid, conffiles.Digest(confplan.Votes(c.Text))}
 	}
 	return &s.file
 }
