@@ -96,6 +96,7 @@ const ringStalled = "The ring is stalled, so the state of the other nodes is unk
 func (c *Cluster) predictDependents(v *StopVerdict, stay []*Node) {
 	c.predictPaths(v, stay)
 	c.predictServices(v, stay)
+	c.predictSilent(v, stay)
 	c.predictLocks(v, stay)
 	c.predictPmxcfs(v, stay)
 }

@@ -58,6 +58,29 @@ func (c *Cluster) predictServices(v *StopVerdict, stay []*Node) {
 	}
 }
 
+// predictSilent refuses while a service has no copy on the remaining nodes, and a member that goes has not said what it has.
+// A large transfer can delay its answer.
+func (c *Cluster) predictSilent(v *StopVerdict, stay []*Node) {
+	silent := slices.IndexFunc(c.Nodes, func(n *Node) bool { return n.Member && !n.Answers && !slices.Contains(stay, n) })
+	if silent < 0 {
+		return
+	}
+	copies := map[string]bool{}
+	for _, n := range stay {
+		for key, state := range n.keys {
+			name, isService := strings.CutPrefix(key, "runtime.components.")
+			if name, ok := strings.CutSuffix(name, ".state"); isService && ok && !slices.Contains(ephemeralServices, name) {
+				copies[name] = copies[name] || state == "running" && n.hasCopy(name)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(copies)) {
+		if !copies[name] {
+			v.refuse(riskData, "The other nodes have no complete copy of %s, and %s does not respond.", printable(name), c.name(c.Nodes[silent].ID))
+		}
+	}
+}
+
 // voters estimates the voters of a service. A durable one keeps those whose process has failed, or whose node is down. The
 // latter matter only with the former, because the prediction of the quorum covers them otherwise.
 func (c *Cluster) voters(service string, running []*Node) int {

@@ -19,6 +19,10 @@ func TestCopiesAndJobsKeepANode(t *testing.T) {
 			c.Node(id).keys[componentPrefix+"kv."+name] = value
 		}
 	}
+	silence := func(c *Cluster) {
+		c.Node(1).Answers = false
+		delete(c.Node(1).keys, "runtime.components.kv.state")
+	}
 	lock := func(waiting ...Want) func(*Cluster) {
 		return func(c *Cluster) { c.Services.Locks = []Lock{{Name: "job", Held: []Want{{1, true}}, Waiting: waiting}} }
 	}
@@ -31,6 +35,8 @@ func TestCopiesAndJobsKeepANode(t *testing.T) {
 		"two nodes still receive":  {func(c *Cluster) { stat(c, "complete", "0", 2, 3); stat(c, "received", "9", 2, 3) }, []string{riskData}},
 		"one node still receives":  {func(c *Cluster) { stat(c, "complete", "0", 3) }, []string{riskData}},
 		"the others do not serve":  {func(c *Cluster) { stat(c, "serving", "0", 2, 3) }, []string{riskData}},
+		"a is silent":              {silence, nil},
+		"and has the only copy":    {func(c *Cluster) { silence(c); stat(c, "complete", "0", 2, 3) }, []string{riskData}},
 		"a job":                    {lock(), []string{riskJobs}},
 		"a job with a successor":   {lock(Want{2, true}), nil},
 		"its successor goes along": {lock(Want{1, true}), []string{riskJobs}},
