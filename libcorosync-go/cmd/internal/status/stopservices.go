@@ -14,6 +14,18 @@ import (
 // ephemeralServices hold only the state of connected clients.
 var ephemeralServices = []string{"openais_amf", "openais_clm", "openais_lck", "openais_tmr"}
 
+// serviceStates returns the state of each service that the node has loaded.
+func (n *Node) serviceStates() map[string]string {
+	states := map[string]string{}
+	for key, state := range n.keys {
+		name, isService := strings.CutPrefix(key, "runtime.components.")
+		if name, ok := strings.CutSuffix(name, ".state"); isService && ok {
+			states[name] = state
+		}
+	}
+	return states
+}
+
 // hasCopy reports whether the node's process of a service has the whole state. A program that reports neither number is taken to.
 func (n *Node) hasCopy(service string) bool {
 	return n.keys[componentPrefix+service+".serving"] != "0" && n.keys[componentPrefix+service+".complete"] != "0"
@@ -26,9 +38,8 @@ func (n *Node) receives(service string) bool {
 func (c *Cluster) predictServices(v *StopVerdict, stay []*Node) {
 	hosts := map[string][]*Node{}
 	for _, n := range c.Nodes {
-		for key, state := range n.keys {
-			name, isService := strings.CutPrefix(key, "runtime.components.")
-			if name, ok := strings.CutSuffix(name, ".state"); isService && ok && state == "running" && n.Member {
+		for name, state := range n.serviceStates() {
+			if state == "running" && n.Member {
 				hosts[name] = append(hosts[name], n)
 			}
 		}
@@ -67,9 +78,8 @@ func (c *Cluster) predictSilent(v *StopVerdict, stay []*Node) {
 	}
 	copies := map[string]bool{}
 	for _, n := range stay {
-		for key, state := range n.keys {
-			name, isService := strings.CutPrefix(key, "runtime.components.")
-			if name, ok := strings.CutSuffix(name, ".state"); isService && ok && !slices.Contains(ephemeralServices, name) {
+		for name, state := range n.serviceStates() {
+			if !slices.Contains(ephemeralServices, name) {
 				copies[name] = copies[name] || state == "running" && n.hasCopy(name)
 			}
 		}
