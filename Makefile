@@ -89,7 +89,7 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 	  case " $(LINKS) " in \
 	  *" $$n "*) ln -sfr $(DESTDIR)$(SBINDIR)/corosync-tools $(DESTDIR)$$d/$$n;; \
 	  *) $(INSTALL) -m 0755 $(BUILDDIR)/$$n $(DESTDIR)$$d/$$n;; esac || exit 1; \
-	  c=packaging/completion/corosync; [ $$p != $(CTL) ] || c=daemon/internal/ctl/completion.bash; \
+	  c=packaging/completion/corosync; [ $$p != $(CTL) ] || c=daemon/cmd/corosyncctl/internal/ctl/completion.bash; \
 	  $(INSTALL) -D -m 0644 $$c $(DESTDIR)$(COMPLETIONDIR)/$$n || exit 1; done
 	@if [ -f corosync.conf.example ]; then $(INSTALL) -m 0644 corosync.conf.example $(DESTDIR)$(SYSCONFDIR)/corosync/corosync.conf.example; fi
 	@for u in $(wildcard packaging/systemd/*.service); do \

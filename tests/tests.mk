@@ -87,7 +87,7 @@ sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
 	@for mode in '' $(SIM_MODES:%=%=1); do $(MAKE) sim $$mode SEEDS=$(or $(SEEDS),5000) || exit 1; done
 
 sim-config: ## configuration transactions under faults: ten in each of SEEDS (default 1000) simulated clusters, or replay SEED=x
-	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/confsync
+	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/conf/transaction
 
 admin: modules ## a random administrator on real nodes: 50 OPERATIONS in each of SEEDS (default 40), or replay SEED=x
 	SEEDS=$(or $(SEEDS),40) OPERATIONS=$(or $(OPERATIONS),50) $(GO) test -tags system -count=1 -timeout 0 -parallel 4 -v -run 'TestAdministrator$$' ./tests/ctl

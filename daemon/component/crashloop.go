@@ -3,7 +3,7 @@ package component
 import (
 	"cmp"
 
-	"github.com/corosync-go/corosync/daemon/internal/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
 )
 
 // crashLimit is the number of exits, each within steadyTime of the start, after which a service has failed.

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/sched"
-	"github.com/corosync-go/corosync/daemon/internal/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/process/sched"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

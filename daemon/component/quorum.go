@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

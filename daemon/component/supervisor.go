@@ -12,7 +12,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/corosync-go/corosync/daemon/internal/upgrade"
+	"github.com/corosync-go/corosync/daemon/internal/process/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
 	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 

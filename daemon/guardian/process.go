@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/internal/sched"
+	"github.com/corosync-go/corosync/daemon/internal/process/sched"
 )
 
 // Descriptors of the guardian.

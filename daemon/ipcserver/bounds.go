@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/corosync-go/corosync/daemon/internal/fdlimit"
+	"github.com/corosync-go/corosync/daemon/internal/process/fdlimit"
 )
 
 // usage counts the descriptors and mappings of connections. The process has a limited number of both.

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/readonly"
+	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/fdlimit"
+	"github.com/corosync-go/corosync/daemon/internal/process/fdlimit"
 )
 
 // refusalInterval is the minimum time between two log messages about the same limit.

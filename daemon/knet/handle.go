@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/incarnation"
+	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/knet/internal/relay"
 	"github.com/corosync-go/corosync/daemon/knet/reassembly"
 	"github.com/corosync-go/corosync/daemon/logsys"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/incarnation"
+	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/knet/packet"
 )
 

@@ -8,11 +8,11 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/engine/cfg"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/confapi"
-	"github.com/corosync-go/corosync/daemon/internal/conffiles"
-	"github.com/corosync-go/corosync/daemon/internal/confplan"
-	"github.com/corosync-go/corosync/daemon/internal/confsync"
-	"github.com/corosync-go/corosync/daemon/internal/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/conf/assess"
+	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/conf/storage"
+	"github.com/corosync-go/corosync/daemon/internal/conf/transaction"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport/knet"
@@ -24,11 +24,11 @@ const messageConfigSync = 35 << 16
 
 // ConfigSync is what configuration transactions need of the machine.
 type ConfigSync struct {
-	Disk conffiles.Disk
+	Disk storage.Disk
 	// CheckStart, optional, returns the health findings of a configuration, or the error of a start. It may block.
 	CheckStart func(*config.Config, *icmap.Map) (findings []string, err error)
 	// Hazards, optional, returns the risks that a valid configuration has on this machine. It may block.
-	Hazards func(*config.Config, *icmap.Map) []confapi.Hazard
+	Hazards func(*config.Config, *icmap.Map) []api.Hazard
 	// CheckService, optional, returns why this machine cannot run a service. It may block.
 	CheckService func(servicefile.Service) error
 	// Kept, optional, returns where the node would put its state after its removal. It may block.
@@ -49,9 +49,9 @@ func (n *Node) startConfigSync() {
 	if wall == nil {
 		wall = time.Now
 	}
-	n.configSync = confsync.New(confsync.Env{
+	n.configSync = transaction.New(transaction.Env{
 		Daemon: syncHost{host{n}}, Turns: n.env.Turns, Offload: n.env.Offload, Log: n.env.Logs.Logger("CFG"), Disk: e.Disk,
-		Machine: confplan.Machine{
+		Machine: assess.Machine{
 			Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart, Hazards: e.Hazards, CheckService: e.CheckService,
 		},
 		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: wall, Kept: e.Kept, FencingGap: e.FencingGap,
@@ -73,7 +73,7 @@ func (n *Node) startConfigSync() {
 // listenBeforeQuorum gives the cluster time to tell a starting node that its file is out of date.
 func (n *Node) listenBeforeQuorum() {
 	if n.configSync != nil && n.configSync.Open() && n.votes != nil {
-		n.listens = n.votes.HoldAlone(confsync.StartDelay)
+		n.listens = n.votes.HoldAlone(transaction.StartDelay)
 	}
 }
 
@@ -115,7 +115,7 @@ func (h host) ConfigRequest(body []byte, reply func([]byte)) bool {
 // CatchesUp serves the cmap service.
 func (h host) CatchesUp() bool { return h.configSync != nil && h.configSync.Following() }
 
-// syncHost implements confsync.Daemon.
+// syncHost implements transaction.Daemon.
 type syncHost struct{ host }
 
 func (h syncHost) Config() *config.Config      { return h.config }
@@ -127,14 +127,14 @@ func (h syncHost) Occupied() bool              { return h.reloads > 0 || h.exiti
 func (h syncHost) Isolate(isolated bool)       { h.driver.Isolate(isolated) }
 func (h syncHost) Tune(c *config.Config) error { return h.tune(c) }
 
-func (h syncHost) Votes(keys *icmap.Map) *confapi.Votes {
+func (h syncHost) Votes(keys *icmap.Map) *api.Votes {
 	switch {
 	case h.votes == nil:
 		return nil
 	case keys == nil:
-		return new(confapi.Votes(h.votes.Tally()))
+		return new(api.Votes(h.votes.Tally()))
 	}
-	return new(confapi.Votes(h.votes.Forecast(keys)))
+	return new(api.Votes(h.votes.Forecast(keys)))
 }
 
 func (h syncHost) Multicast(body []byte) bool {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/config"
-	"github.com/corosync-go/corosync/daemon/internal/incident"
-	"github.com/corosync-go/corosync/daemon/internal/mute"
-	"github.com/corosync-go/corosync/daemon/internal/statefile"
+	"github.com/corosync-go/corosync/daemon/internal/diagnosis/incident"
+	"github.com/corosync-go/corosync/daemon/internal/diagnosis/mute"
+	"github.com/corosync-go/corosync/daemon/internal/process/statefile"
 	knetlib "github.com/corosync-go/corosync/daemon/knet"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/stats"

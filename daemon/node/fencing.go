@@ -1,7 +1,7 @@
 package node
 
 import (
-	"github.com/corosync-go/corosync/daemon/internal/incident"
+	"github.com/corosync-go/corosync/daemon/internal/diagnosis/incident"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

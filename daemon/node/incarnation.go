@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/internal/incarnation"
+	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 )

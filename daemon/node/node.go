@@ -15,9 +15,9 @@ import (
 	"github.com/corosync-go/corosync/daemon/engine/votequorum"
 	"github.com/corosync-go/corosync/daemon/engine/wd"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/confsync"
-	"github.com/corosync-go/corosync/daemon/internal/egress"
-	"github.com/corosync-go/corosync/daemon/internal/nozzle"
+	"github.com/corosync-go/corosync/daemon/internal/conf/transaction"
+	"github.com/corosync-go/corosync/daemon/internal/network/egress"
+	"github.com/corosync-go/corosync/daemon/internal/network/nozzle"
 	"github.com/corosync-go/corosync/daemon/ipcserver"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop"
@@ -155,8 +155,8 @@ type Node struct {
 	nozzle    *nozzle.Device     // nil without Env.Nozzle or knet
 	diagnosis diagnosis
 
-	configSync  *confsync.Sync // nil without Env.ConfigSync
-	reloadState *reloader      // see reloader
+	configSync  *transaction.Sync // nil without Env.ConfigSync
+	reloadState *reloader         // see reloader
 	checks      fileChecks
 
 	dumpWaiters []func() // see DelayResponse

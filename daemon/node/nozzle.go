@@ -3,7 +3,7 @@ package node
 import (
 	"path/filepath"
 
-	"github.com/corosync-go/corosync/daemon/internal/nozzle"
+	"github.com/corosync-go/corosync/daemon/internal/network/nozzle"
 	knetlib "github.com/corosync-go/corosync/daemon/knet"
 	"github.com/corosync-go/corosync/daemon/totem/transport/knet"
 	"github.com/corosync-go/corosync/lcr/handover"

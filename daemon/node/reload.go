@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/config"
-	"github.com/corosync-go/corosync/daemon/internal/rekey"
+	"github.com/corosync-go/corosync/daemon/internal/conf/rekey"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/rekey"
+	"github.com/corosync-go/corosync/daemon/internal/conf/rekey"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 

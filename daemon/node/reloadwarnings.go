@@ -6,7 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/conflint"
+	"github.com/corosync-go/corosync/daemon/internal/conf/lint"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -24,7 +24,7 @@ func (n *Node) lintCandidate(c *config.Candidate, done func([]string)) {
 	var lines []string
 	n.env.Offload(func() {
 		start, _, _ := c.Startup() // the linter also works without it
-		for _, p := range append(conflint.Check(path, text, start), conflint.ServiceFiles(c)...) {
+		for _, p := range append(lint.Check(path, text, start), lint.ServiceFiles(c)...) {
 			lines = append(lines, p.String())
 		}
 	}, func() { done(lines) })

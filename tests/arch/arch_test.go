@@ -22,7 +22,7 @@ import (
 const module = "github.com/corosync-go/corosync"
 
 // ctl is the one client below daemon/. It is there because it reads configuration files as the daemon does.
-const ctl = "daemon/internal/ctl"
+const ctl = "daemon/cmd/corosyncctl/internal/ctl"
 
 // layers lists the packages from the bottom up. A package may import what
 // stands in an earlier line, and packages of its own line only where the line
@@ -52,32 +52,30 @@ var layers = []struct {
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/lockjob", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
-	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/fips", "daemon/internal/sched", "daemon/internal/stwguard", "daemon/internal/upgrade"}},
+	{paths: []string{"daemon/logsys", "daemon/clock"}},
+	{paths: []string{"daemon/internal/process"}},
 	{paths: []string{"daemon/loop"}, among: true},
 	{paths: []string{"daemon/net"}, among: true},
 	{paths: []string{"daemon/guardian"}},
 	{paths: []string{"daemon/icmap", "daemon/objdb"}, among: true},
 	{paths: []string{"daemon/config"}},
-	{paths: []string{"daemon/internal/confapi", "daemon/internal/confedit", "daemon/internal/nozzleconf", "daemon/internal/servicefile"}},
-	{paths: []string{"daemon/internal/conflint", "daemon/internal/confconvert"}},
-	{paths: []string{"daemon/internal/incarnation"}},
+	{paths: []string{"daemon/internal/conf/api", "daemon/internal/conf/editor", "daemon/internal/network/nozzleconf", "daemon/internal/conf/servicefile"}},
+	{paths: []string{"daemon/internal/conf/lint", "daemon/internal/conf/convert"}},
+	{paths: []string{"daemon/internal/network/incarnation"}},
 	{paths: []string{"daemon/knet"}, among: true},
 	{paths: []string{"daemon/totem"}, among: true},
-	{paths: []string{"daemon/internal/egress", "daemon/internal/fdlimit", "daemon/internal/readonly"}},
-	{paths: []string{"daemon/internal/statefile", "daemon/internal/nodestate", "daemon/internal/conffiles", "daemon/internal/confplan"}},
-	{paths: []string{"daemon/internal/confsync"}},
-	{paths: []string{"daemon/internal/incident", "daemon/internal/mute", "daemon/internal/rekey"}},
+	{paths: []string{"daemon/internal/network/egress", "daemon/internal/conf/readonly"}},
+	{paths: []string{"daemon/internal/conf/nodestate", "daemon/internal/conf/storage", "daemon/internal/conf/assess"}},
+	{paths: []string{"daemon/internal/conf/transaction"}},
+	{paths: []string{"daemon/internal/diagnosis/incident", "daemon/internal/diagnosis/mute", "daemon/internal/conf/rekey"}},
 	{paths: []string{"daemon/service"}, among: true},
 	{paths: []string{"daemon/syncengine", "daemon/stats"}},
 	{paths: []string{"daemon/service/servicetest"}}, // a ring of engines for their tests
 	{paths: []string{"daemon/engine", "daemon/ipcserver"}, among: true},
 	{paths: []string{"daemon/component"}},
-	{paths: []string{"daemon/internal/nozzle"}},
+	{paths: []string{"daemon/internal/network/nozzle"}},
 	{paths: []string{"daemon/node"}, among: true},
-	{paths: []string{"daemon/internal/health", "daemon/lab"}},
-	{paths: []string{"daemon/internal/server"}},
-	{paths: []string{"daemon/internal/invite"}},
-	{paths: []string{ctl}},
+	{paths: []string{"daemon/internal/diagnosis/health", "daemon/lab"}},
 	{paths: []string{"daemon/cmd"}},
 	{paths: []string{"tests"}, among: true},
 	{paths: []string{"packaging"}}, // reads tables of the program to write the manual
@@ -115,7 +113,7 @@ var pure = []string{
 	"libcorosync-go/component/internal/room", "libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
 	"daemon/totem/internal/sequencer", "daemon/totem/internal/route",
-	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/incarnation",
+	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/network/incarnation",
 	"tests/history", "tests/internal/faults", "daemon/lab/fault", "lcr/fencecore", "libcorosync-go/component/hostio/kvstore",
 }
 

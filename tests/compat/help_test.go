@@ -40,7 +40,7 @@ func buildCommands(t *testing.T, tr *tree) commands {
 		}
 		script := "packaging/completion/corosync"
 		if p.name == "corosyncctl" {
-			script = "daemon/internal/ctl/completion.bash"
+			script = "daemon/cmd/corosyncctl/internal/ctl/completion.bash"
 		}
 		check(t, os.Symlink(filepath.Join(tr.dir, script), filepath.Join(c.completions, p.name)))
 	}
@@ -112,7 +112,7 @@ func TestHelpAndCompletion(t *testing.T) {
 			t.Errorf("%s --version: %s", p.name, out)
 		}
 		if p.name == "corosyncctl" {
-			continue // has nested commands, which daemon/internal/ctl compares with its help and completion
+			continue // has nested commands, which daemon/cmd/corosyncctl/internal/ctl compares with its help and completion
 		}
 		t.Run(p.name, func(t *testing.T) { c.compareOptions(t, p.name, parsed(entries, p.name)) })
 	}

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/corosync-go/corosync/daemon/internal/server"
+	"github.com/corosync-go/corosync/daemon/cmd/corosync/internal/server"
 	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/corosync-go/corosync/daemon/cmd/corosync/internal/server"
 	"github.com/corosync-go/corosync/daemon/component"
 	"github.com/corosync-go/corosync/daemon/guardian"
-	"github.com/corosync-go/corosync/daemon/internal/fips"
-	"github.com/corosync-go/corosync/daemon/internal/server"
-	"github.com/corosync-go/corosync/daemon/internal/stwguard"
-	"github.com/corosync-go/corosync/daemon/internal/upgrade"
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
+	"github.com/corosync-go/corosync/daemon/internal/process/stwguard"
+	"github.com/corosync-go/corosync/daemon/internal/process/upgrade"
 	"github.com/corosync-go/corosync/libcorosync-go/getopt"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/corosync-go/corosync/daemon/internal/ctl"
-	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl"
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/readonly"
+	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/corosync-go/corosync/daemon/internal/readonly"
+	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"

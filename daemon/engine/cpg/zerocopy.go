@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/internal/fdlimit"
+	"github.com/corosync-go/corosync/daemon/internal/process/fdlimit"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"

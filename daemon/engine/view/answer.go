@@ -11,7 +11,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
-	"github.com/corosync-go/corosync/daemon/internal/readonly"
+	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/readonly"
+	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"hash"
 
-	"github.com/corosync-go/corosync/daemon/internal/fips"
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
 )
 
 // Lengths of the private key, of which the cipher takes the beginning and the hash all.

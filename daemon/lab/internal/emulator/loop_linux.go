@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/corosync-go/corosync/daemon/internal/sched"
+	"github.com/corosync-go/corosync/daemon/internal/process/sched"
 )
 
 // Sources of events other than the ports, which count from 0.

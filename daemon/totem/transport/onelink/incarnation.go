@@ -5,7 +5,7 @@ import (
 	"net/netip"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/incarnation"
+	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
