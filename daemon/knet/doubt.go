@@ -1,9 +1,9 @@
 package knet
 
 import (
-	"time"
-
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // A link that loses everything counts as up until its pings have not been answered for the timeout. Doubt is faster. It
@@ -12,15 +12,6 @@ import (
 //
 // A link that loses some of the packets answers most pings. When the signs come again and again, it is spared for longer each
 // time: a lost token costs more than any other link does.
-
-const (
-	// soon is how long a link has to work for the next loss to be the first one again.
-	soon = 10 * time.Second
-	// provedFor is how long an answer outweighs a sign of loss, at most.
-	provedFor = 150 * time.Millisecond
-	// firstSpare and longestSpare bound the time that a link is spared after an answer.
-	firstSpare, longestSpare = time.Second, 30 * time.Second
-)
 
 // trust says how good a link is that is up. Those with most of it carry the messages.
 type trust uint8
@@ -85,18 +76,18 @@ func (h *Handle) heard(l *link) {
 // suspect doubts a link, unless it has just been proved: what is missed may have been sent before.
 func (h *Handle) suspect(l *link, now clock.Instant) {
 	since := now.Sub(l.proved)
-	if l.doubt != 0 || since < min(l.local.set.Timers.Interval/8, provedFor) {
+	if l.doubt != 0 || since < min(l.local.set.Timers.Interval/8, tuning.UrgentPing) {
 		return
 	}
-	if l.proved != 0 && since < l.spare+soon {
-		l.spare = min(max(2*l.spare, firstSpare), longestSpare)
+	if holdDown := pathmon.HoldDown(); l.proved != 0 && since < l.spare+holdDown.Longest {
+		l.spare = holdDown.Next(l.spare)
 	} else {
 		l.spare = 0
 	}
 	l.doubt, l.spared = now, l.spare != 0
 	h.routes.stale = true
 	if l.spared && l.host.trust() == trusted {
-		h.log.Infof("link: host: %d link: %d is losing packets; preferring other links for %d s", l.host.ID, l.local.id, l.spare/time.Second)
+		h.log.Infof("link: host: %d link: %d is losing packets; preferring other links for %g s", l.host.ID, l.local.id, l.spare.Seconds())
 	}
 	l.host.resetWindow(now)
 	h.ping(l, now, true)

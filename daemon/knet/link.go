@@ -34,9 +34,8 @@ type link struct {
 	// be the one with the local address.
 	egressMTU int `handover:"egressMTU,optional"`
 	// settledLength is the probe length after the last search, and formerLength the one before the path narrowed.
-	settledLength int         `handover:"-"`
-	formerLength  int         `handover:"-"`
-	pings         pingHistory `handover:"-"`
+	settledLength int `handover:"-"`
+	formerLength  int `handover:"-"`
 }
 
 // hasAlternative reports whether another link to the same host is up.
@@ -168,9 +167,6 @@ func (h *Handle) ping(l *link, now clock.Instant, timed bool) {
 	p.Put(h.control(l.host, packet.PingLen), uint16(h.set.Node))
 	l.stats.TxPingBytes += h.sendControl(l)
 	l.stats.TxPingPackets++
-	if timed && l.live.Up() && !l.live.Hurried() {
-		l.pings.sent(now)
-	}
 }
 
 // up follows a link that has come up.
@@ -191,7 +187,6 @@ func (h *Handle) down(l *link, why string) {
 func (h *Handle) ended(l *link, why string) {
 	l.stats.DownCount++
 	l.mtu.Forget()
-	l.pings.down()
 	l.alien, l.doubt, l.spared = false, 0, false
 	h.log.Infof("link: host: %d link: %d is down: %s", l.host.ID, l.local.id, why)
 	h.changed(l.host)

@@ -194,7 +194,6 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 		l.stats.RxPongPackets++
 		l.stats.RxPongBytes += size
 		l.alien = false
-		l.pings.answered(h.in.now, clock.Instant(pong.Time))
 		h.answered(l, clock.Instant(pong.Time))
 		fresh := !l.live.Answered()
 		if l.live.Pong(h.in.now, clock.Instant(pong.Time)) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/knet/internal/relay"
 	"github.com/corosync-go/corosync/daemon/knet/packet"
 )
@@ -45,14 +46,13 @@ func (n *host) via() NodeID { return NodeID(n.route.Via()) }
 
 // direct returns the condition of the links to the host.
 func (n *host) direct(now clock.Instant) relay.Direct {
-	const unansweredPings = 3
 	state := relay.Failed
 	for _, l := range n.links {
 		switch {
 		case l == nil || !l.live.Answered():
 		case l.live.Up() && l.doubt == 0:
 			return relay.Working
-		case !l.live.Up() || now.Sub(l.doubt) < max(unansweredPings*l.live.Retry(), 2*l.live.RoundTrip()):
+		case !l.live.Up() || now.Sub(l.doubt) < max(time.Duration(tuning.MissedPings)*l.live.Retry(), 2*l.live.ResponseTimeout()):
 			state = relay.Uncertain
 		}
 	}

@@ -72,7 +72,7 @@ func (l *link) counters() LinkStats {
 	s.RxTotalPackets = s.RxDataPackets + s.RxPingPackets + s.RxPongPackets + s.RxPMTUPackets
 	s.RxTotalBytes = s.RxDataBytes + s.RxPingBytes + s.RxPongBytes + s.RxPMTUBytes
 	s.TxTotalErrors = uint64(s.TxDataErrors)
-	s.PingLoss = l.pings.percent()
+	s.PingLoss = uint32(l.live.Loss())
 	s.RoundTrip = uint32(l.live.RoundTrip() / time.Microsecond)
 	t := &l.live.Latency
 	s.LatencyAve, s.LatencySamples = uint32(t.Average()/time.Microsecond), t.Samples

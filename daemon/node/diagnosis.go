@@ -114,6 +114,7 @@ func (n *Node) attach(history *incident.Loaded, mutes []byte) {
 		Self: n.config.NodeID, Turns: n.env.Turns, Wall: wall, Log: n.log, Offload: n.env.Offload,
 		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount),
 		Laggard: n.driver.Laggard, Detection: n.driver.Detection, Synchronizing: n.synchronizing,
+		Monitor: n.driver.Monitor(), Requested: n.driver.Resume,
 	}, history)
 	n.diagnosis.mutes = mute.New(mute.Env{
 		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes),

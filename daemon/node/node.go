@@ -184,7 +184,7 @@ func New(c *config.Config, db *icmap.Map, env Env) (*Node, error) {
 	n.driver, err = driver.New(driver.Config{
 		SRP: n.protocol(c), Members: members(c), Loop: env.Turns, Transport: n.wire(), Store: env.Store, Rand: env.Rand,
 		Log: env.Logs.Logger("TOTEM"), Fatal: n.fatal, Pipelining: n.pipelining, Streaming: n.streaming, Egress: n.egress, Echo: echo,
-		Preview: n.preview,
+		Preview: n.preview, Inspector: n.inspector(),
 	}, ringHandler{n})
 	if err != nil {
 		return nil, err

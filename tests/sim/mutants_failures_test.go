@@ -74,7 +74,7 @@ var failureMutants = []codeMutant{
 	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
 		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{
-		{"|| now.Sub(s.checkAt) >", "|| !MUTANT && now.Sub(s.checkAt) >"}}},
+		{"|| pause.Since(", "|| !MUTANT && pause.Since("}}},
 	{name: "C nodes in COMMIT are accused", file: fileSuspicion, in: "totem/internal/detector", by: "TestSuspicion", edits: []edit{
 		{"|| committing &&", "|| !MUTANT && committing &&"}}},
 	{name: "an isolated node keeps its quorum to the end", file: fileRemaining, by: "TestMinorityLosesQuorumFirst", edits: []edit{

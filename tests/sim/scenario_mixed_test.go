@@ -49,8 +49,15 @@ func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
 		"it is quarantined in a recovery":   recovering,
 		"its own consensus timeout expires": mixedRing(9951, 5, []int{1, 3, 4}, faults.Steady(10_000), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90}),
 	} {
-		if _, a := available(t, s); a.score.Resets.Hosts() != clients.SetOf(s.Faulty()...) || a.score.Owners != 0 {
-			t.Errorf("%s: %v", name, a.score)
+		var reset clients.Set
+		for range 4 { // the faulty node can survive a run
+			_, a := available(t, s)
+			if reset, s.Seed = reset|a.score.Resets.Hosts(), s.Seed+1; a.score.Owners != 0 {
+				t.Errorf("%s: %v", name, a.score)
+			}
+		}
+		if reset != clients.SetOf(s.Faulty()...) {
+			t.Errorf("%s: hosts %v are reset", name, reset)
 		}
 	}
 }

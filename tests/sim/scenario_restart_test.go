@@ -21,7 +21,8 @@ func TestRollingRestartStartsNoProbes(t *testing.T) {
 	scenario(t, p, func(c *Cluster) {
 		probes := 0
 		c.opt.Mutant = &Mutant{Send: func(_ *proc, k transport.Packet) []transport.Packet {
-			if len(k.Frame) > wire.HoldCancelLen && new(wire.Health).Parse(k.Frame[wire.HoldCancelLen:], false) {
+			var h wire.Health // those of the route report no stall
+			if len(k.Frame) > wire.HoldCancelLen && h.Parse(k.Frame[wire.HoldCancelLen:], false) && h.Stall > 0 {
 				probes++
 			}
 			return []transport.Packet{k}

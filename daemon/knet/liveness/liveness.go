@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // Timers are the parameters of a link.
@@ -29,21 +31,13 @@ type Link struct {
 	pinged  clock.Instant `handover:"pinged"`  // 0: never, or a ping is wanted now
 	ponged  clock.Instant `handover:"ponged"`  // 0: no answer since it was down
 	follows bool          `handover:"follows"` // the last ping went out with an answer
-	recent  roundTrip     `handover:"-"`
+	path    pathmon.Path  `handover:"-"`
 	recheck bool          `handover:"-"` // see Refused
 	damping damping       `handover:"-"`
 	hurried bool          `handover:"-"`
 
 	resortUntil clock.Instant `handover:"-"` // see LastResort
 }
-
-// Upper limits of the ping interval of a link whose state is about to change. The configured interval grows with the token
-// timeout, but recovery should take as long as the network does.
-const (
-	retryInterval  = 100 * time.Millisecond // it has begun to answer, or seems to lose messages
-	downInterval   = 250 * time.Millisecond
-	absentInterval = 500 * time.Millisecond // it has never been up
-)
 
 // SetTimers changes the parameters. The state stays.
 func (l *Link) SetTimers(t Timers) { l.timers = t }
@@ -62,18 +56,35 @@ func (l *Link) Hurried() bool { return l.hurried }
 
 // Retry returns how long a ping is awaited before it is repeated, when an answer is urgent.
 func (l *Link) Retry() time.Duration {
-	return min(max(retryInterval, 2*l.RoundTrip()), l.timers.Interval/3)
+	return min(max(tuning.UrgentPing, l.ResponseTimeout()), l.timers.Interval/3)
 }
 
-// interval is longer for a link whose last ping went out with the answer to the peer's: the next one will, too.
+// rtt starts from libknet's average after a live upgrade.
+func (l *Link) rtt() *pathmon.RTT {
+	if l.path.RTT.Smoothed == 0 {
+		return &pathmon.RTT{Smoothed: l.Latency.Average(), Variance: l.Latency.Average() / 2}
+	}
+	return &l.path.RTT
+}
+
+// RoundTrip returns the round trip of the last few seconds. Latency is for statistics.
+func (l *Link) RoundTrip() time.Duration { return l.rtt().Smoothed }
+
+// ResponseTimeout returns the time after which a response on this link is overdue.
+func (l *Link) ResponseTimeout() time.Duration { return l.rtt().Timeout() }
+
+// Loss returns the percentage of the last pings that were lost while the link was up.
+func (l *Link) Loss() int { return l.path.Loss() }
+
+// interval does not grow with the token timeout for a link whose state is about to change. It is longer for one whose last ping went out with the answer to the peer's: the next one will, too.
 func (l *Link) interval() time.Duration {
 	switch {
 	case l.up && l.hurried || !l.up && l.answers > 0:
 		return l.Retry()
 	case !l.up && l.once:
-		return min(l.timers.Interval, downInterval)
+		return min(l.timers.Interval, tuning.DownPing)
 	case !l.up:
-		return min(l.timers.Interval, absentInterval)
+		return min(l.timers.Interval, tuning.AbsentPing)
 	case l.follows:
 		return l.timers.Interval + l.timers.Interval/4
 	}
@@ -98,6 +109,9 @@ func (l *Link) HalfDue(now clock.Instant) bool { return now.Sub(l.pinged) >= l.i
 func (l *Link) Pinged(now clock.Instant) {
 	l.recheck = l.recheck && l.pinged == 0
 	l.pinged, l.follows = now, false
+	if l.up && !l.hurried {
+		l.path.Sending(now)
+	}
 }
 
 // Seen says that the peer has sent a ping. It reports whether to answer with a ping as well, which counts as sent then.
@@ -109,7 +123,8 @@ func (l *Link) Seen(now clock.Instant) bool {
 	if since < l.timers.Interval/2 && (l.up || l.answers > 0 || since < l.Retry()) {
 		return false
 	}
-	l.pinged, l.follows = now, true
+	l.Pinged(now)
+	l.follows = true
 	return true
 }
 
@@ -125,12 +140,12 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 		l.damping.respondingAt = now
 	}
 	l.ponged = now
+	l.path.Responded(now, sent, 0)
 	d := now.Sub(sent)
 	if d > l.timers.Timeout {
 		return false
 	}
 	l.Latency.add(d, l.timers.Precision)
-	l.recent.add(now, d)
 	if l.up {
 		return false
 	}
@@ -146,7 +161,7 @@ func (l *Link) Pong(now, sent clock.Instant) (up bool) {
 func (l *Link) Force() { l.up, l.once, l.resortUntil = true, true, 0 }
 
 // timeout has room for the way there and back.
-func (l *Link) timeout() time.Duration { return l.timers.Timeout + 2*l.RoundTrip() }
+func (l *Link) timeout() time.Duration { return l.timers.Timeout + l.ResponseTimeout() }
 
 // Expire reports whether the link has gone down because answers are missing, and since when.
 func (l *Link) Expire(now clock.Instant) (down bool, silence time.Duration) {
@@ -174,6 +189,7 @@ func (l *Link) Down() (was bool) {
 	was = l.up
 	l.up, l.answers, l.ponged, l.hurried = false, 0, 0, false
 	l.recheck = false
+	l.path.Down()
 	return was
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 var timers = Timers{Interval: 750 * time.Millisecond, Timeout: 1500 * time.Millisecond, PongCount: 2, Precision: 2048}
@@ -147,7 +148,7 @@ func FuzzLink(f *testing.F) {
 			case 0:
 				before := p.pings
 				p.run(v)
-				if n := p.pings - before; n > int(v/(retryInterval*7/8))+2 {
+				if n := p.pings - before; n > int(v/(tuning.UrgentPing*7/8))+2 {
 					t.Fatalf("%d pings in %v", n, v)
 				}
 			case 1:

@@ -47,6 +47,8 @@ type Config struct {
 	Egress Egress
 	// Echo, optional, probes nodes that lack the protocol extensions.
 	Echo transport.Echoer
+	// Inspector, optional, probes the paths for a diagnosis.
+	Inspector transport.Inspector
 	// Rand is the source of chance; its seed decides a simulation.
 	Rand *rand.Rand
 	Log  logsys.Logger
@@ -123,6 +125,9 @@ func New(cfg Config, handler RingHandler) (*Driver, error) {
 	machine := srp.New(cfg.SRP, cfg.Rand, cfg.Log, layer)
 	if cfg.Echo != nil {
 		cfg.Echo.OnEcho(func(from totem.NodeID, id uint8) { machine.Echoed(cfg.Loop.Now(), from, id) })
+	}
+	if cfg.Inspector != nil {
+		cfg.Inspector.OnProbeReply(func(from totem.NodeID, id uint8, full bool) { machine.Surveyed(cfg.Loop.Now(), from, id, full) })
 	}
 	return join(cfg, handler, layer, machine), nil
 }
@@ -372,6 +377,10 @@ func (d *Driver) output(o *srp.Output) {
 		}
 	case srp.Echo:
 		d.cfg.Echo.Echo(o.To, uint8(o.N), o.On)
+	case srp.Survey:
+		if d.cfg.Inspector != nil {
+			d.cfg.Inspector.Probe(o.To, uint8(o.N), o.On)
+		}
 	case srp.Drain:
 		d.drained = true
 		d.cfg.Transport.Discard()

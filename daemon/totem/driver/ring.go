@@ -3,6 +3,7 @@ package driver
 import (
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/pg"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
@@ -154,6 +155,12 @@ func (d *Driver) Detection() srp.Detection {
 	}
 	return srp.Detection{}
 }
+
+// Monitor returns the path monitor. A request takes effect with the next input of the protocol, which Resume causes.
+func (d *Driver) Monitor() *pathmon.Monitor { return d.untraced().(*srp.Machine).Monitor() }
+
+// Resume lets the protocol run in the next iteration of the loop.
+func (d *Driver) Resume() { d.input(func() { d.machine.Step(d.now(), nil) }) }
 
 // Stats are the counters of all parts.
 type Stats struct {

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -20,18 +22,14 @@ func restarted(id totem.NodeID, ring, last totem.RingID) bool {
 	return ring.Rep == id && (step%ringStep != 0 || step > reservation)
 }
 
-// briefRun is two rounds of probes. A node that runs for longer between its pauses is told of an eviction.
-const briefRun = 200 * time.Millisecond
-
-// running takes the time of an input. The pause timer causes several per token timeout.
-func (f *forecast) running(c *Config, now clock.Instant) {
-	if gap := now.Sub(f.lastInput); f.lastInput != 0 && gap >= c.Token {
-		f.lastRun = f.lastInput.Sub(f.resumedAt)
+// running takes the time of an input, and the last pause.
+func (f *forecast) running(c *Config, now clock.Instant, pause pathmon.Pause) {
+	if gap := pause.Since(f.resumedAt); gap >= c.Token {
+		f.lastRun = pause.From.Sub(f.resumedAt)
 		f.paused, f.pauses, f.resumedAt = f.paused || gap >= c.Consensus, f.pauses+1, now
-	} else if now.Sub(f.resumedAt) >= briefRun {
+	} else if now.Sub(f.resumedAt) >= tuning.BriefRun {
 		f.pauses = 0
 	}
-	f.lastInput = now
 }
 
 // visited takes the time since the last token. One that has waited for the end of a pause proves nothing.

@@ -165,6 +165,9 @@ const (
 	Echo
 	// DirectOutside is Direct from a node that is not a member.
 	DirectOutside
+	// Survey: have the transport probe node To even if its links are down, with a full frame if On, and pass N to
+	// [Machine.Surveyed] if it replies. A caller that cannot do that ignores it.
+	Survey
 )
 
 // Output is something that the caller does. It does all of them in order, right after the input that caused them.
@@ -175,7 +178,7 @@ type Output struct {
 	Again   bool
 	On      bool
 	Foreign bool
-	// Probe marks a Unicast or Echo that measures the network, and so must not wait behind paced messages.
+	// Probe marks a Unicast, Echo or Survey that measures the network, and so must not wait behind paced messages.
 	Probe bool
 	To    totem.NodeID
 	From  totem.NodeID

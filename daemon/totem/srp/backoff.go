@@ -6,15 +6,12 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-const (
-	// maxBackoff bounds the delay of a readmission.
-	maxBackoff = 4 * time.Second
-	// backoffs is their number per eviction. Without a limit, several minorities could keep ignoring each other in turn.
-	backoffs = 3
-)
+// backoffs is their number per eviction. Without a limit, several minorities could keep ignoring each other in turn.
+const backoffs = 3
 
 // backoff keeps a minority on its own ring for a while after it has failed to agree with nodes that it receives from. C nodes do
 // not follow the clique rule, so in a partial partition the next attempt would start at once, and last for the consensus timeout.
@@ -38,7 +35,7 @@ func (b *backoff) installing(c *Config, now clock.Instant, s *membership, extend
 	}
 	if minority && b.left > 0 && slices.ContainsFunc(b.contacted, outside) && s.lostNodes() && s.mixed(c.NodeID, extended) {
 		b.left--
-		b.until = now.Add(min(c.Consensus, maxBackoff))
+		b.until = now.Add(min(c.Consensus, tuning.ShortProbation))
 	}
 	b.contacted = b.contacted[:0]
 }

@@ -151,7 +151,7 @@ func (m *Machine) probeMembers() {
 		m.cancelHold()
 	}
 	m.scratch.setMinus(m.members.proc, m.members.failed)
-	v := s.Tick(m.now, m.scratch, m.members.committing())
+	v := s.Tick(m.now, m.detector.Monitor.Pause, m.scratch, m.members.committing())
 	m.timers[timerSilence] = v.Next
 	if v.Heartbeat != nil && !onlyHeld {
 		from := m.control.beginExtension(m.id)

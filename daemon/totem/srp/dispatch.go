@@ -118,8 +118,8 @@ func (m *Machine) segment(frames [][]byte) (n int, visited bool) {
 // flushPaused drops a JOIN, and what was read after it, if the process did not run for a while: such JOINs may be old. As in
 // C, a JOIN that comes alone is taken to be new.
 func (m *Machine) flushPaused(rest int) bool {
-	d, ok := m.pause.paused(m.now, m.cfg.Token/2)
-	if !ok {
+	d := m.detector.Monitor.Pause.Ending(m.now)
+	if d <= m.cfg.Token/2 {
 		return false
 	}
 	m.log.Noticef("Process pause detected for %d ms, flushing membership messages.", d.Milliseconds())

@@ -1,6 +1,8 @@
 package srp
 
 import (
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/lcr/handover"
 )
@@ -11,6 +13,11 @@ type savedMachine struct {
 	deadlines *deadlines `handover:"deadlines,optional"`
 	// positional has the same deadlines for release 06049e7, which knows only this list.
 	positional [len(timerPositions)]clock.Instant `handover:"timers"`
+
+	// Earlier releases detect a pause by these.
+	lastAlive clock.Instant `handover:"lastAlive"`
+	pausedAt  clock.Instant `handover:"pausedAt"`
+	pausedFor time.Duration `handover:"pausedFor"`
 
 	// State of release 06049e7 that the hold-down has replaced.
 	vain    int     `handover:"vain,retired"`
@@ -59,7 +66,7 @@ func (m *Machine) Hand(s *handover.State) {
 		s.Later("the ring has not yet suspended its token shortcuts")
 		return
 	}
-	saved := savedMachine{Machine: *m}
+	saved := savedMachine{Machine: *m, lastAlive: m.now}
 	if s.Saving() {
 		saved.saveTimers()
 		saved.flow.announceAgain() // the successor may have other terms to announce

@@ -44,7 +44,6 @@ type Machine struct {
 
 	timers    timers        `handover:"-"`         // see savedMachine
 	heartbeat time.Duration `handover:"heartbeat"` // the timeout of heartbeat_failures_allowed; 0 is off
-	pause     pauseDetector `handover:",inline"`
 
 	// The input being handled.
 	now     clock.Instant `handover:"now"`
@@ -124,7 +123,7 @@ func (m *Machine) begin(now clock.Instant) bool {
 	m.ClearOutputs()
 	m.control = m.control[:0]
 	m.pool.reclaim()
-	m.detector.Running(now, m.now)
+	m.detector.Running(now, m.now, m.NextDeadline())
 	m.now = now
 	return !m.left
 }
@@ -179,7 +178,6 @@ func (m *Machine) interfaceChange(now clock.Instant) {
 	if !m.started {
 		m.started = true
 		m.members.start(m.id, m.cfg.StoredSeq)
-		m.pause.alive(now)
 		m.startPause()
 	}
 	m.enterGather(ReasonInterfaceChange)
@@ -195,7 +193,7 @@ func (m *Machine) TransAck(now clock.Instant) {
 	m.emit(Output{Kind: SendTransitional})
 	m.emit(Output{Kind: ReceiveTransitional})
 	for _, id := range m.detector.ExcludedBy() { // they wait for this node to withdraw
-		m.sendProbe(id, m.detector.LastRound(), 0, 0)
+		m.sendProbe(id, m.detector.Monitor.Round(), 0, 0)
 	}
 	if m.src.Pending(false) > 0 {
 		m.cancelHold()

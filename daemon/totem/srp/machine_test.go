@@ -165,7 +165,7 @@ func TestPause(t *testing.T) {
 	j := (&wire.Join{Header: wire.Header{NodeID: 1}, SystemFrom: 1, RingSeq: m.Ring().Seq, Proc: []totem.NodeID{1, 2}}).Append(nil)
 	batch := func() [][]byte { return [][]byte{slices.Clone(j), slices.Clone(j)} }
 
-	late := m.pause.lastAlive.Add(m.cfg.Token/2 + time.Millisecond)
+	late := m.now.Add(m.cfg.Token/2 + time.Millisecond)
 	if n := m.Step(late, batch()); n != 2 || m.State() != Operational || len(m.Outputs()) != 1 || m.Outputs()[0].Kind != Drain {
 		t.Errorf("consumed %d in %v with %+v", n, m.State(), m.Outputs())
 	}

@@ -3,6 +3,7 @@ package srp
 import (
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -65,15 +66,12 @@ const (
 	outageEnded         // it has since circulated without a delay
 )
 
-// shortestOutage is an absence of the token that random loss rarely explains.
-const shortestOutage = 500 * time.Millisecond
-
 // rotated takes the time since the last visit, or 0 if that is unknown. A quick rotation without any work ends a stall of
 // whatever cause.
 func (o *outage) rotated(took time.Duration, t *wire.Token) {
 	drained := t.FCC == 0 && t.Backlog == 0 && t.ARU == t.Seq
 	switch {
-	case took >= shortestOutage:
+	case took >= tuning.Outage:
 		*o = outageEnding
 	case took >= leastOverdue:
 		*o = noOutage

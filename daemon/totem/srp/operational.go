@@ -50,7 +50,6 @@ func (m *Machine) enterOperational() {
 	m.order.installQueue()
 	m.recovery.end(m.members.ring)
 	m.members.install(m.now)
-	m.pause.alive(m.now)
 	m.startPause()
 	m.scheduleHeartbeat()
 }

@@ -21,7 +21,7 @@ var parts = [][]string{
 	{"flowState", "flowControl", "pace", "drift", "tokenFirst", "milestone"},
 	{"sliceState", "partialFrame"},
 	{"backoff"},
-	{"capability"}, {"forecast"}, {"pauseDetector"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
+	{"capability"}, {"forecast"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
 }
 
 // importedReaders are the methods of imported types that are known to change nothing. Loading the imports would take seconds.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -27,7 +28,10 @@ type tieBreaker interface {
 // largeProbe nearly fills a datagram.
 const largeProbe = 1300
 
-// probeRound is the detector's timer.
+// echoIDs is the number of IDs of an [Echo].
+const echoIDs = 32
+
+// probeRound is the timer of the path monitor, and so of the detector.
 func (m *Machine) probeRound() {
 	advice := m.detector.Round(m.now, m.order.tokenAt, m.members.candidates())
 	if len(advice.Failed) > 0 {
@@ -39,16 +43,20 @@ func (m *Machine) probeRound() {
 		m.enterGather(ReasonConsensusTimeout)
 	}
 	m.followIsolation()
-	round, size := m.detector.LastRound(), 0
+	size := 0
 	if advice.Large {
 		size = min(largeProbe, m.cfg.NetMTU)
 	}
-	for _, id := range advice.Probe {
-		m.sendProbe(id, round, 0, size)
-		if m.detector.Replies(id) {
+	for _, p := range advice.Probe {
+		id, watched := p.To, m.detector.Watches(p.To)
+		if p.Paired || !watched && !(m.members.memb.has(id) && m.detector.Replies(id)) {
+			m.emit(Output{Kind: Survey, Probe: true, To: id, N: int(p.ID), On: p.Full})
 			continue
 		}
-		m.emit(Output{Kind: Echo, Probe: true, To: id, N: int(round), On: advice.Large})
+		if m.sendProbe(id, p.ID, 0, size); m.detector.Replies(id) {
+			continue
+		}
+		m.emit(Output{Kind: Echo, Probe: true, To: id, N: int(p.ID % echoIDs), On: advice.Large})
 		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
 		// Only the token of an installed ring shows that.
 		if m.evicting(id) && m.members.state == Operational && !m.order.aru.LT(m.order.lastSeq) {
@@ -123,8 +131,16 @@ func (m *Machine) withdraw() bool {
 
 // Echoed takes the reply to an [Echo]. It has no outputs, so it may be called at any time.
 func (m *Machine) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
-	m.detector.Echoed(now, from, round)
+	m.detector.Responded(now, from, m.detector.Monitor.Widen(round, echoIDs), false)
 }
+
+// Surveyed is Echoed for a [Survey].
+func (m *Machine) Surveyed(now clock.Instant, from totem.NodeID, id uint8, full bool) {
+	m.detector.Responded(now, from, id, full)
+}
+
+// Monitor returns the path monitor. A request takes effect with the next input.
+func (m *Machine) Monitor() *pathmon.Monitor { return &m.detector.Monitor }
 
 // evicting reports whether a node is in quarantine, and has yet to leave.
 func (m *Machine) evicting(id totem.NodeID) bool {

@@ -320,7 +320,6 @@ func running(members ...totem.NodeID) func(p *player, first datagram) {
 		m.order.regular.reset(t.Seq.Next())
 		m.order.tokenSeq = t.TokenSeq.Prev() // of a token that it sent; of one that it will receive in any case less
 		m.order.seqUnchanged = 1000
-		m.pause.lastAlive = p.now
 		m.startPause()
 		m.startToken()
 		m.startRetransmit()

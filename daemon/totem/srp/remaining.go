@@ -47,7 +47,6 @@ type forecast struct {
 	recoveryLostAt clock.Instant `handover:"-"`
 
 	// See absence.go.
-	lastInput clock.Instant                 `handover:"-"`
 	paused    bool                          `handover:"-"`
 	rotatedAt clock.Instant                 `handover:"-"`
 	resumedAt clock.Instant                 `handover:"-"`
@@ -180,7 +179,7 @@ func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
 
 // tellRemaining hands up who may be in the next ring, if somebody is not any more whom the last word counted.
 func (m *Machine) tellRemaining() {
-	m.forecast.running(&m.cfg, m.now)
+	m.forecast.running(&m.cfg, m.now, m.detector.Monitor.Pause)
 	if m.members.state == Operational || len(m.members.memb) == 0 || !m.cfg.uses(ruleForecast) {
 		return
 	}

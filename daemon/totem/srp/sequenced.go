@@ -65,8 +65,8 @@ func (m *Machine) sendPending(again bool) {
 		m.useGrant(g, m.cfg.betweenVisits())
 	default:
 		m.sendSequencing(right.Sequencer(), true, request)
-		roundTrip, known := m.short.route.RoundTrip(right.Sequencer())
-		if wait := sender.Requested(roundTrip); wait > 0 && known {
+		rtt := &m.detector.Monitor.Path(right.Sequencer()).RTT
+		if wait := sender.Requested(rtt.Timeout()); wait > 0 && rtt.Smoothed > 0 {
 			m.start(timerRequest, wait)
 		}
 	}

@@ -3,7 +3,6 @@ package srp
 import (
 	"slices"
 
-	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/internal/route"
 	"github.com/corosync-go/corosync/daemon/totem/internal/sequencer"
@@ -78,18 +77,17 @@ func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
 	return mayAssign, sent
 }
 
-// endShortcuts fills in the trailer of a token that is about to leave. The caller then sends the probes, and announces a
-// right that this node has taken.
-func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (probe []totem.NodeID, taken bool) {
+// endShortcuts fills in the trailer of a token that is about to leave. The caller then announces a right that this node has taken.
+func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (taken bool) {
 	if m.short == nil {
-		return nil, false
+		return false
 	}
 	short, s, members, rotation := m.short, &m.in.shortcuts, len(m.members.memb), m.flow.unloadedRotation()
 	promises := !m.waitingTransAck && m.capability.promises(m.now)
 	short.capable = unanimous(&s.Capable, promises, members)
 
-	probe, successor := short.route.Visit(route.Visit{Now: m.now, Light: !m.order.tokenHeld && !m.flow.loaded, Capable: short.capable, Off: m.cfg.ShortcutsOff}, s)
-	if successor != 0 {
+	visit := route.Visit{Now: m.now, Light: !m.order.tokenHeld && !m.flow.loaded, Capable: short.capable, Off: m.cfg.ShortcutsOff}
+	if successor := short.route.Visit(visit, &m.detector.Monitor, s); successor != 0 {
 		m.members.reroute(successor)
 	}
 
@@ -106,7 +104,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (prob
 	short.right.Close(m.lacks)
 	taken = short.right.Depart(t, s, terms, sent > 0)
 	m.capability.passed(t, s, members, m.order.completeTo)
-	return probe, taken
+	return taken
 }
 
 // allowsSequencer is false with limits that only the token can enforce, and for two nodes, where receipts take as long as the
@@ -126,35 +124,25 @@ func (m *Machine) sequencerTerms(t *wire.Token) sequencer.Terms {
 }
 
 // followToken sends the frames that need not delay the token.
-func (m *Machine) followToken(probe []totem.NodeID, taken bool) {
+func (m *Machine) followToken(taken bool) {
 	if taken {
 		m.sendSequencing(0, false, wire.Grant{})
-	}
-	for _, id := range probe {
-		m.sendRoundTrip(id, wire.RoundTrip{Sent: uint64(m.now)})
 	}
 	if m.Sequenced() && m.short.right.Sequencer() != m.id {
 		m.sendPending(m.short.sender.Late())
 	}
 }
 
-func (m *Machine) sendRoundTrip(to totem.NodeID, r wire.RoundTrip) {
-	from := m.control.beginExtension(m.id)
-	m.control = r.Append(m.control)
-	m.emit(Output{Kind: Unicast, To: to, Frame: m.control.since(from)})
-}
-
-// receiveRoundTrip reports whether a trailer is a probe of the route, or its reply.
+// receiveRoundTrip reports whether a trailer is the probe with which release 0.4.0 measures its route, and responds to it.
 func (m *Machine) receiveRoundTrip(from totem.NodeID, trailer []byte, foreign bool) bool {
 	var r wire.RoundTrip
-	switch {
-	case !m.cfg.Shortcuts || !r.Parse(trailer, foreign):
+	if !m.cfg.Shortcuts || !r.Parse(trailer, foreign) {
 		return false
-	case m.short == nil || !m.members.isFellow(m.id, from):
-	case r.Reply:
-		m.short.route.Replied(m.now, from, clock.Instant(r.Sent))
-	default:
-		m.sendRoundTrip(from, wire.RoundTrip{Reply: true, Sent: r.Sent})
+	}
+	if !r.Reply && m.members.isFellow(m.id, from) {
+		start, reply := m.control.beginExtension(m.id), wire.RoundTrip{Reply: true, Sent: r.Sent}
+		m.control = reply.Append(m.control)
+		m.emit(addressed(from, m.control.since(start)))
 	}
 	return true
 }

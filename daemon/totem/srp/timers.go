@@ -18,7 +18,7 @@ const (
 	timerSendJoin                // delay of a JOIN (send_join)
 	timerConsensus               // GATHER does not wait any longer for who is silent
 	timerMerge                   // MERGE_DETECT on an idle ring
-	timerPause                   // the process is alive
+	timerPause                   // a pause of the process makes it overdue
 	timerHeartbeat               // token loss, heartbeat variant
 	timerCall                    // next sign of life where not all hear each other
 	timerSilence                 // next step of silence_timeout
@@ -152,7 +152,6 @@ func (m *Machine) expire(which timer) {
 	case timerCancel:
 		m.sendHoldCancel(m.order.repeatCancel())
 	case timerPause:
-		m.pause.tick(m.now, m.cfg.Token/2)
 		m.startPause()
 	}
 }
@@ -181,30 +180,4 @@ func (m *Machine) tokenLost() {
 		m.enterGather(ReasonTokenLostRecovery)
 		m.stats.RecoveryTokenLost++
 	}
-}
-
-// pauseDetector notices that the process did not run.
-type pauseDetector struct {
-	lastAlive clock.Instant `handover:"lastAlive"`
-	pausedAt  clock.Instant `handover:"pausedAt"` // when the timer was found late, by pausedFor
-	pausedFor time.Duration `handover:"pausedFor"`
-}
-
-func (p *pauseDetector) alive(now clock.Instant) { p.lastAlive = now }
-
-func (p *pauseDetector) tick(now clock.Instant, limit time.Duration) {
-	p.pausedAt = 0
-	if now.Sub(p.lastAlive) > limit {
-		p.pausedAt, p.pausedFor = now, now.Sub(p.lastAlive)
-	}
-	p.lastAlive = now
-}
-
-// paused reports whether frames that are read now may have been waiting while the process did not run. The time since the
-// last sign of life says so, or, if the timers came first this time, what they found.
-func (p *pauseDetector) paused(now clock.Instant, limit time.Duration) (time.Duration, bool) {
-	if d := now.Sub(p.lastAlive); d > limit {
-		return d, true
-	}
-	return p.pausedFor, p.pausedAt == now
 }

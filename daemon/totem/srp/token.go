@@ -90,7 +90,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		return true
 	}
 
-	probe, taken := m.endShortcuts(t, sent, mayAssign)
+	taken := m.endShortcuts(t, sent, mayAssign)
 	m.order.advanceToken(m.now, t)
 	if m.members.state == Recovery {
 		m.recoveryVisit(t)
@@ -119,7 +119,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	if forward && m.heartbeat > 0 {
 		m.start(timerHeartbeat, m.heartbeat)
 	}
-	m.followToken(probe, taken)
+	m.followToken(taken)
 	if m.Withholding() && m.order.safe.whole { // all members have the message, and only the token can tell them so
 		m.cancelHold()
 	}

@@ -6,6 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -75,12 +78,18 @@ func TestSilenceWithoutAnAccountDecidesNothing(t *testing.T) {
 func TestClassify(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	classify := func(loss float64, outage int, hole bool) factKind {
-		var p path
-		for round := outage; round < probeRounds; round++ {
-			p.small[round] = random.Float64() >= loss
-			p.large[round] = !hole && round%largeEvery == 0 && random.Float64() >= loss
+		m, began := pathmon.Monitor{Schedule: pathmon.NewSchedule(0, 3, 3*time.Second, 7*time.Second)}, clock.Instant(time.Hour)
+		m.Request(began, pathmon.Diagnosis, []totem.NodeID{2}, pathmon.Slots)
+		for round := range pathmon.Slots {
+			now := m.Next()
+			m.Begin(now)
+			for _, p := range m.Send(now) {
+				if round >= outage && random.Float64() >= loss && !(hole && p.Full) {
+					m.Responded(now.Add(time.Millisecond), p.To, p.ID, p.Full)
+				}
+			}
 		}
-		f, _ := p.classify(1, 0, time.Millisecond)
+		f, _ := classify(fact{}, m.Path(2), began, m.Next())
 		return f.Kind
 	}
 	for _, loss := range []float64{0.3, 0.5, 0.7, 0.85} {
@@ -93,11 +102,11 @@ func TestClassify(t *testing.T) {
 		}
 	}
 	for range 1000 {
-		if kind := classify(0.1, 60, false); kind == factLoss || kind == factBlackHole {
+		if kind := classify(0.1, 30, false); kind == factLoss || kind == factBlackHole {
 			t.Fatalf("an outage on a lossy link is %s", kind)
 		}
 	}
-	if outage, hole := classify(0, 40, false), classify(0, 0, true); outage != factSilent || hole != factBlackHole {
+	if outage, hole := classify(0, 20, false), classify(0, 0, true); outage != factSilent || hole != factBlackHole {
 		t.Errorf("outage %s, black hole %s", outage, hole)
 	}
 }

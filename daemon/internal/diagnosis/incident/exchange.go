@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -138,7 +139,7 @@ func (r *Recorder) receiveNearMiss(from uint32, a *account) {
 			continue
 		}
 		// Without an outage it is an MTU black hole, which each node confirms at its own pace.
-		if a.Outage == 0 && now.Sub(rec.began) < 2*probeRounds*r.roundInterval() || a.Outage != 0 && sameRotation(rec.tokenSeq) {
+		if a.Outage == 0 && now.Sub(rec.began) < 2*pathmon.Slots*r.env.Monitor.Interval || a.Outage != 0 && sameRotation(rec.tokenSeq) {
 			r.merge(rec, from, a)
 			return
 		}

@@ -56,7 +56,7 @@ const (
 	factSilent    factKind = "silent"
 	factReachable factKind = "reachable"
 	factErratic   factKind = "erratic"    // probes were lost, but in no known pattern
-	factSlow      factKind = "slow"       // Millis is the longest round trip
+	factSlow      factKind = "slow"       // Millis is the round trip
 	factRelayLost factKind = "relay-lost" // the path led through Via
 )
 
@@ -127,7 +127,7 @@ func (f *fact) sentence(name func(uint32) string) string {
 	case factReachable:
 		return fmt.Sprintf("%s answered the probes from %s throughout.", peer, node)
 	case factSlow:
-		return fmt.Sprintf("Replies from %s to %s arrived, but took up to %s.", peer, node, millis(f.Millis))
+		return fmt.Sprintf("Replies from %s to %s arrived, but took about %s.", peer, node, millis(f.Millis))
 	case factRelayLost:
 		return fmt.Sprintf("%s had no direct link to %s, and their relay %s left.", node, peer, name(f.Via))
 	case factLagging:

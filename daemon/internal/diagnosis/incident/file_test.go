@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
@@ -29,7 +30,8 @@ func (stillLoop) Set(clock.Instant)                       {}
 func (stillLoop) Stop()                                   {}
 
 func start(l *Loaded) *Recorder {
-	r := New(Env{Self: 1, Turns: stillLoop{}, Wall: time.Now, Log: logsys.Discard(), Progress: func() srp.Progress { return srp.Progress{Since: 1} }}, l)
+	r := New(Env{Self: 1, Turns: stillLoop{}, Wall: time.Now, Log: logsys.Discard(), Progress: func() srp.Progress { return srp.Progress{Since: 1} },
+		Monitor: new(pathmon.Monitor), Requested: func() {}}, l)
 	r.Configure(Timeouts{Token: time.Second}, map[uint32]string{1: "a", 2: "b"})
 	r.Start()
 	r.form([]totem.NodeID{1}, nil, nil)

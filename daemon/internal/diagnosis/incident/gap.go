@@ -2,23 +2,18 @@ package incident
 
 import (
 	"encoding/json"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 )
 
-const (
-	// The token is overdue gapMargin after an idle ring would have returned it, and not before minGap.
-	gapMargin = 100 * time.Millisecond
-	minGap    = 750 * time.Millisecond
-	// gapSilence is how long a node must fail to run or to reply, once the token is overdue.
-	gapSilence = 120 * time.Millisecond
-	// gapRound is the interval of the probes, and gapGrace how long they continue after the token has returned.
-	gapRound = 30 * time.Millisecond
-	gapGrace = 300 * time.Millisecond
-)
+// gapStep is the resolution with which a gap is followed.
+func gapStep() time.Duration { return tuning.GapSilence / 4 }
 
 // gapWatch collects this node's evidence about each gap in the token's rotation. Most gaps are too short to be incidents.
 type gapWatch struct {
@@ -37,8 +32,8 @@ type gap struct {
 	// paused is the time for which this daemon has overslept.
 	paused    time.Duration
 	linksDown bool
-	// replies has the time of each neighbour's first reply.
-	replies map[uint32]clock.Instant
+	// waited has the time from the first probe of each neighbour to its first response, or 0 until then.
+	waited map[totem.NodeID]time.Duration
 }
 
 func (w *gapWatch) wake(at clock.Instant) {
@@ -55,13 +50,17 @@ func (r *Recorder) watchGap(p srp.Progress) {
 		return
 	}
 	due := w.wakeAt != 0 && now >= w.wakeAt
-	justInTime := p.TokenAt != w.last.TokenAt && now.Sub(w.wakeAt) < gapSilence
+	justInTime := p.TokenAt != w.last.TokenAt && now.Sub(w.wakeAt) < tuning.GapSilence
 	if due && !justInTime && w.current == nil && !w.last.Forming {
 		w.current = &gap{
 			// The empty range of rings makes earlier releases ignore the account.
 			account: account{Gap: true, From: r.ring.Seq, To: r.ring.Seq, TokenSeq: w.last.TokenSeq.Uint32()},
-			began:   w.wakeAt, latency: w.latency(), linksDown: r.linksDown() != "", replies: map[uint32]clock.Instant{},
+			began:   w.wakeAt, latency: w.latency(), linksDown: r.linksDown() != "", waited: map[totem.NodeID]time.Duration{},
 		}
+		for _, peer := range neighbours(r.members, r.env.Self) {
+			w.current.waited[totem.NodeID(peer)] = 0
+		}
+		r.requestProbes()
 	}
 	if rotation := p.TokenAt.Sub(w.last.TokenAt); rotation > 0 {
 		if rotation >= hold {
@@ -73,72 +72,62 @@ func (r *Recorder) watchGap(p srp.Progress) {
 		}
 	}
 	if w.last = p; due && w.current != nil {
-		r.probeGap(w.current)
+		r.followGap(w.current)
 	}
 	if w.current != nil {
 		return
 	}
-	// A busy ring moves the alarm only once per gapRound.
-	switch at := p.TokenAt.Add(max(hold+gapMargin, minGap) + w.latency()); {
+	// A busy ring moves the alarm only once per step.
+	switch at := p.TokenAt.Add(max(hold+tuning.UrgentPing, tuning.ShortestGap) + w.latency()); {
 	case at <= now:
 		w.wakeAt = 0
-	case at.Sub(w.wakeAt).Abs() > gapRound:
+	case at.Sub(w.wakeAt).Abs() > gapStep():
 		w.wake(at)
 	}
 }
 
-// probeGap probes the neighbours until each has replied once, and reports a gap that has ended.
-func (r *Recorder) probeGap(g *gap) {
-	now, peers := r.env.Turns.Now(), neighbours(r.members, r.env.Self)
-	if late := now.Sub(r.gaps.wakeAt); late >= gapSilence/2 && (g.ended == 0 || g.ended == now) {
+// followGap notes when the neighbours respond, and reports a gap that has ended.
+func (r *Recorder) followGap(g *gap) {
+	now, m := r.env.Turns.Now(), r.env.Monitor
+	if late := m.Pause.Since(r.gaps.wakeAt); late >= tuning.GapSilence/2 && (g.ended == 0 || g.ended == now) {
 		g.paused += late
 	}
-	if g.ended != 0 && now.Sub(g.ended) >= gapGrace {
-		r.gaps.current, g.Facts = nil, r.gapFacts(g, peers)
-		if msg, err := json.Marshal(g.account); err == nil && len(g.Facts) > 0 {
-			r.env.Multicast(msg) // without capacity, this gap goes uncounted
+	for peer, waited := range g.waited {
+		// The detector's probes from just before count too, because the next round may follow the end of the fault.
+		p := m.Path(peer)
+		if slots := p.Since(g.began.Add(-m.Interval)); waited == 0 && p.Arrived&slots != 0 {
+			g.waited[peer] = max(now.Sub(p.SentAt(slots.Span()-1)), 1)
 		}
+	}
+	if g.ended == 0 || now.Sub(g.ended) < max(tuning.ProbeAfter, 2*m.Interval) {
+		r.gaps.wake(now.Add(gapStep()))
 		return
 	}
-	next := gapRound
-	if now.Sub(g.began) > gapGrace {
-		next = max(gapGrace, r.roundInterval())
-	}
-	for _, peer := range peers {
-		if g.replies[peer] == 0 && len(r.surveyed) == 0 { // a survey sends the same probes
-			r.env.Network.Probe(totem.NodeID(peer), uint8(r.round-1), false) //nolint:gosec // an ID that the next survey ignores
-		}
-	}
-	r.gaps.wake(now.Add(next))
-}
-
-func (r *Recorder) gapReply(from uint32) {
-	if g := r.gaps.current; g != nil && g.replies[from] == 0 {
-		g.replies[from] = r.env.Turns.Now()
+	r.gaps.current, g.Facts = nil, r.gapFacts(g)
+	r.requestProbes()
+	if msg, err := json.Marshal(g.account); err == nil && len(g.Facts) > 0 {
+		r.env.Multicast(msg) // without capacity, this gap goes uncounted
 	}
 }
 
 // gapFacts returns nothing if this node has seen no fault.
-func (r *Recorder) gapFacts(g *gap, peers []uint32) (facts []fact) {
+func (r *Recorder) gapFacts(g *gap) (facts []fact) {
 	switch length := g.ended.Sub(g.began); {
-	case length < gapSilence:
+	case length < tuning.GapSilence:
 		return nil
-	case g.paused >= max(gapSilence, min(length/2, minGap)): // links may take longer to recover than the pause lasted
+	case g.paused >= max(tuning.GapSilence, min(length/2, tuning.ShortestGap)): // links may take longer to recover than the pause lasted
 		return []fact{{Kind: factPaused, Node: r.env.Self, Millis: g.paused.Milliseconds()}}
 	case g.linksDown && r.linksDown() == "":
 		return []fact{{Kind: factInterface, Node: r.env.Self}}
 	}
-	limit, faulty := gapSilence+g.latency+g.paused, false
-	if len(r.surveyed) > 0 {
-		limit = max(limit, 2*r.roundInterval())
-	}
-	for _, peer := range peers {
-		switch at := g.replies[peer]; {
-		case at == 0: // upstream answers no probes on udp and udpu
-		case at.Sub(g.began) >= limit:
-			facts, faulty = append(facts, fact{Kind: factSilent, Node: r.env.Self, Peer: peer}), true
+	faulty := false
+	for _, peer := range slices.Sorted(maps.Keys(g.waited)) {
+		switch waited := g.waited[peer]; {
+		case waited == 0: // upstream answers no probes on udp and udpu
+		case waited >= tuning.GapSilence+g.latency+g.paused:
+			facts, faulty = append(facts, fact{Kind: factSilent, Node: r.env.Self, Peer: uint32(peer)}), true
 		default:
-			facts = append(facts, fact{Kind: factReachable, Node: r.env.Self, Peer: peer})
+			facts = append(facts, fact{Kind: factReachable, Node: r.env.Self, Peer: uint32(peer)})
 		}
 	}
 	if !faulty {

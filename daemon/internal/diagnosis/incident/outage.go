@@ -42,7 +42,7 @@ func (r *Recorder) observe(p srp.Progress) {
 		}
 	}
 	o := r.outage
-	if stall := now.Sub(turnAt); stall > late && turnAt.Sub(max(o.began, o.tokenAt))-o.stalled <= r.timeouts.Token {
+	if stall := r.env.Monitor.Pause.Ending(now); now > turnAt && stall > late && turnAt.Sub(max(o.began, o.tokenAt))-o.stalled <= r.timeouts.Token {
 		o.stalled += stall // a starved daemon runs for moments in between
 		o.facts = addFacts(o.facts, fact{Kind: factPaused, Node: r.env.Self, Millis: o.stalled.Milliseconds()})
 	}
@@ -125,6 +125,7 @@ func (r *Recorder) Confchg(c *totem.Configuration) {
 	r.stall = stall{}
 	if len(left)+len(c.Joined) > 0 {
 		r.gaps.current, r.gaps.wakeAt = nil, 0
+		r.requestProbes()
 	}
 	defer r.sendSoon()
 	if before == nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/internal/process/statefile"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -31,6 +32,9 @@ type Env struct {
 	Synchronizing func() []totem.NodeID
 	// Network, optional, provides the evidence about network faults.
 	Network transport.Inspector
+	// Monitor has the record of each path, and of this daemon's pauses. Requested follows a request to it.
+	Monitor   *pathmon.Monitor
+	Requested func()
 	// Multicast queues a message for [Recorder.Receive] on all members, and reports whether there was capacity.
 	Multicast func(msg []byte) bool
 }
@@ -67,10 +71,9 @@ type Recorder struct {
 	tokenSeq        seq.Num
 	late            time.Duration
 
-	outage     *outage   // nil while the token circulates
-	surveyed   []*outage // with a survey in progress, oldest first
-	round      int
-	probeAlarm clock.Alarm
+	outage   *outage   // nil while the token circulates
+	surveyed []*outage // with a survey in progress, oldest first
+	round    uint8     // of the monitor
 
 	announced []fact // departures from the current ring
 	linksUpAt clock.Instant
@@ -87,11 +90,7 @@ type Recorder struct {
 func New(env Env, loaded *Loaded) *Recorder {
 	r := &Recorder{env: env, names: map[uint32]string{}, peers: map[uint32]*peerState{}, history: loaded.history, run: loaded.run}
 	r.file = statefile.New(statefile.Env{Turns: env.Turns, Offload: env.Offload, Log: env.Log}, loaded.path, r.lines)
-	r.probeAlarm = env.Turns.NewAlarm(r.probe)
 	r.gaps.alarm, r.tally.counts = env.Turns.NewAlarm(func() {}), map[uint32]*StallCount{} // watchGap follows the alarm
-	if env.Network != nil {
-		env.Network.OnProbeReply(r.probeReply)
-	}
 	if loaded.problem != nil {
 		env.Log.Warningf("Incident history: %v", loaded.problem)
 	}
@@ -99,6 +98,10 @@ func New(env Env, loaded *Loaded) *Recorder {
 		p := env.Progress()
 		r.observe(p)
 		r.watchGap(p)
+		if round := env.Monitor.Round(); round != r.round {
+			r.round = round
+			r.followSurveys()
+		}
 	})
 	return r
 }

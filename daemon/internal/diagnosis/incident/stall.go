@@ -136,21 +136,23 @@ func (d *diagnosis) whyStalled() verdict {
 	// Even a little loss stops messages of many fragments.
 	rules := append(slices.Clone(pathRules), rule{factErratic, ipcmsg.CausePacketLoss})
 	if v, ok := d.apply(rules, d.crosses); ok {
-		v.cleared = d.cleared()
+		v.cleared = d.cleared(v.facts)
 		return v
 	}
 	if found := d.match(factSyncing, d.crosses); len(found) > 0 && !d.Pending {
 		return verdict{cause: ipcmsg.CauseSlowSync, facts: found}
 	}
 	v, _ := d.apply([]rule{{kind: factLagging}, {kind: factSyncing}, {kind: factSilent}}, d.crosses)
-	v.cause, v.cleared = ipcmsg.CauseUnknown, d.cleared()
+	v.cause, v.cleared = ipcmsg.CauseUnknown, d.cleared(nil)
 	return v
 }
 
-// cleared returns the ends of the paths that worked throughout.
-func (d *diagnosis) cleared() (nodes []uint32) {
+// cleared returns the ends of the paths that worked throughout. A faulty one can pass a single survey.
+func (d *diagnosis) cleared(faulty []fact) (nodes []uint32) {
 	for _, f := range d.match(factReachable, d.crosses) {
-		nodes = append(nodes, f.Node, f.Peer)
+		if !slices.ContainsFunc(faulty, func(o fact) bool { return o.Node == f.Node && o.Peer == f.Peer }) {
+			nodes = append(nodes, f.Node, f.Peer)
+		}
 	}
 	return nodes
 }

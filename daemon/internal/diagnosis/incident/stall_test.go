@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/loop/simloop"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -21,6 +23,7 @@ type scripted struct {
 	world  *simloop.World
 	random *rand.Rand
 	sent   [][]byte
+	rounds clock.Alarm
 
 	loss             float64
 	delay            time.Duration
@@ -38,7 +41,16 @@ func (s *scripted) Probe(to totem.NodeID, id uint8, large bool) {
 		}
 		delay += time.Duration((0.5 + s.random.Float64()) * float64(s.delay))
 	}
-	s.env.Turns.After(delay, func() { s.probeReply(to, id, large) })
+	s.env.Turns.After(delay, func() { s.env.Monitor.Responded(s.world.Now(), to, id, large) })
+}
+
+func (s *scripted) probeRound() {
+	m, now := s.env.Monitor, s.world.Now()
+	m.Begin(now)
+	for _, p := range m.Send(now) {
+		s.Probe(p.To, p.ID, p.Full)
+	}
+	s.rounds.Set(m.Next())
 }
 func (*scripted) OnProbeReply(func(totem.NodeID, uint8, bool)) {}
 func (*scripted) Interfaces() []transport.Interface            { return nil }
@@ -49,6 +61,7 @@ func (s *scripted) start() *scripted {
 	count := func(rate uint32) seq.Num { return seq.New(rate * uint32(s.world.Now().Sub(0)/time.Second)) }
 	s.Recorder = New(Env{
 		Self: 1, Turns: s.world.NewNode(), Wall: time.Now, Log: logsys.Discard(), Offload: func(_, _ func()) {}, Network: s,
+		Monitor: &pathmon.Monitor{Schedule: pathmon.NewSchedule(0, 3, 3*time.Second, 7*time.Second)}, Requested: func() { s.rounds.Set(s.env.Monitor.Next()) },
 		Progress: func() srp.Progress {
 			return srp.Progress{Forming: s.forming, TokenAt: s.world.Now(), Since: s.world.Now(), Received: count(s.received)}
 		},
@@ -56,6 +69,7 @@ func (s *scripted) start() *scripted {
 		Synchronizing: func() []totem.NodeID { return s.syncing },
 		Multicast:     func(msg []byte) bool { s.sent = append(s.sent, msg); return true },
 	}, &Loaded{})
+	s.rounds = s.env.Turns.NewAlarm(s.probeRound)
 	s.Configure(Timeouts{Token: 3 * time.Second, Detection: 7 * time.Second}, map[uint32]string{1: "n1", 2: "n2", 3: "n3"})
 	s.Start()
 	s.form([]totem.NodeID{1, 2, 3}, nil, nil)

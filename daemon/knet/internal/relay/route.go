@@ -4,26 +4,12 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
-const (
-	// probeInterval applies to the relay in use, and to a search for its first eagerFor. A longer search is most likely
-	// for a host that is down.
-	probeInterval = 100 * time.Millisecond
-	lazyInterval  = 500 * time.Millisecond
-	eagerFor      = 600 * time.Millisecond
-
-	// A relay without a reply is replaced after staleAfter if another one works, and is given up after lostAfter.
-	staleAfter = 3 * probeInterval
-	lostAfter  = 2 * time.Second
-
-	// The hold time starts at firstHold. It doubles whenever the direct path fails again within stableAfter.
-	firstHold, longestHold = 400 * time.Millisecond, 30 * time.Second
-	stableAfter            = 30 * time.Second
-
-	// budget is how many probes all eager searches of a node send per interval, and likewise all lazy ones.
-	budget = 8
-)
+// staleAfter is when a relay without a reply is replaced if another one works.
+func staleAfter() time.Duration { return time.Duration(tuning.MissedPings) * tuning.UrgentPing }
 
 // Direct is the condition of the direct links to a host.
 type Direct uint8
@@ -62,12 +48,12 @@ func (r *Route) Update(now clock.Instant, direct Direct) {
 	} else if r.restored == 0 {
 		r.restored = now
 	}
-	stale := now.Sub(r.replied) >= staleAfter+r.roundTrip
+	stale := now.Sub(r.replied) >= staleAfter()+r.roundTrip
 	switch {
 	case r.via == 0:
 	case direct == Working && (stale || now.Sub(r.restored) >= r.hold):
 		r.via, r.returned = 0, now
-	case now.Sub(r.replied) >= lostAfter+r.roundTrip:
+	case now.Sub(r.replied) >= tuning.RelayTimeout+r.roundTrip:
 		r.via = 0
 	}
 	if direct != Failed || r.via != 0 && !stale {
@@ -83,10 +69,7 @@ func (r *Route) Reply(now clock.Instant, via uint16) {
 		return
 	}
 	if r.via == 0 {
-		if r.returned == 0 || now.Sub(r.returned) >= stableAfter {
-			r.hold = 0
-		}
-		r.hold = min(max(2*r.hold, firstHold), longestHold)
+		r.hold = pathmon.HoldDown().After(r.hold, now.Sub(r.returned))
 	}
 	r.via, r.replied, r.search = via, now, 0
 }
@@ -94,7 +77,7 @@ func (r *Route) Reply(now clock.Instant, via uint16) {
 // Distrust reports that a node is unreachable. If it is the relay, the search need not wait for a timeout.
 func (r *Route) Distrust(now clock.Instant, node uint16) {
 	if node == r.via {
-		r.replied = min(r.replied, now.Add(-staleAfter-r.roundTrip))
+		r.replied = min(r.replied, now.Add(-staleAfter()-r.roundTrip))
 	}
 }
 
@@ -118,7 +101,8 @@ func (s *Searches) Add(now clock.Instant, r *Route) {
 	}
 }
 
-func (r *Route) eager(now clock.Instant) bool { return now.Sub(r.search) < eagerFor }
+// eager is false for a long search, which is most likely for a host that is down.
+func (r *Route) eager(now clock.Instant) bool { return now.Sub(r.search) < 2*staleAfter() }
 
 // Probes is what is due for a route.
 type Probes struct {
@@ -134,21 +118,21 @@ type Probes struct {
 func (r *Route) Due(now clock.Instant, all Searches) Probes {
 	p := Probes{Next: clock.Never}
 	if r.via != 0 {
-		if p.Keepalive = now.Sub(r.probed) >= probeInterval; p.Keepalive {
+		if p.Keepalive = now.Sub(r.probed) >= tuning.UrgentPing; p.Keepalive {
 			r.probed = now
 		}
-		p.Next = r.probed.Add(probeInterval)
+		p.Next = r.probed.Add(tuning.UrgentPing)
 	}
 	if r.search == 0 {
 		return p
 	}
-	interval, rivals, last := lazyInterval, max(all.lazy, 1), all.lazyRound
+	interval, rivals, last := tuning.AbsentPing, max(all.lazy, 1), all.lazyRound
 	if r.eager(now) {
-		interval, rivals, last = probeInterval, max(all.eager, 1), r.searched
+		interval, rivals, last = tuning.UrgentPing, max(all.eager, 1), r.searched
 	}
-	interval *= time.Duration((rivals + budget - 1) / budget)
+	interval *= time.Duration((rivals + tuning.RelaySearch - 1) / tuning.RelaySearch)
 	if r.searched == 0 || now.Sub(last) >= interval {
-		r.searched, p.Candidates = now, max(budget/rivals, 1)
+		r.searched, p.Candidates = now, max(tuning.RelaySearch/rivals, 1)
 	}
 	p.Next = min(p.Next, r.searched.Add(interval))
 	return p

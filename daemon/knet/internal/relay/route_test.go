@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // path is a route whose relay 7 answers while alive is set.
@@ -31,20 +32,20 @@ func (p *path) runUntil(direct Direct, via uint16) time.Duration {
 
 func TestHoldTimeGrowsWhileThePathFlaps(t *testing.T) {
 	p := &path{now: clock.Instant(time.Hour), alive: true}
-	for _, seconds := range []float64{0.4, 0.8, 1.6, 3.2, 6.4, 12.8, 25.6, 30, 30} {
+	for _, seconds := range []float64{0.5, 1, 2, 4, 8, 16, 30, 30} {
 		p.runUntil(Failed, 7)
 		if got := p.runUntil(Working, 0); got.Seconds() != seconds {
 			t.Errorf("returned after %v, want %v s", got, seconds)
 		}
 	}
-	p.now = p.now.Add(stableAfter)
-	if p.runUntil(Failed, 7); p.runUntil(Working, 0) != firstHold {
+	p.now = p.now.Add(tuning.LongestHoldDown)
+	if p.runUntil(Failed, 7); p.runUntil(Working, 0) != tuning.FirstHoldDown {
 		t.Error("the hold time is not reset after a stable period")
 	}
 }
 
 func TestSilentRelay(t *testing.T) {
-	for direct, want := range map[Direct]time.Duration{Working: staleAfter, Failed: lostAfter} {
+	for direct, want := range map[Direct]time.Duration{Working: staleAfter(), Failed: tuning.RelayTimeout} {
 		p := &path{now: clock.Instant(time.Hour), alive: true}
 		p.runUntil(Failed, 7)
 		p.alive = false
@@ -74,7 +75,7 @@ func TestSearchesShareABudget(t *testing.T) {
 	for _, hosts := range []int{1, 5, 500} {
 		routes, probes := make([]Route, hosts), 0
 		const seconds = 600
-		for now := clock.Instant(time.Hour); now < clock.Instant(time.Hour+seconds*time.Second); now = now.Add(probeInterval) {
+		for now := clock.Instant(time.Hour); now < clock.Instant(time.Hour+seconds*time.Second); now = now.Add(tuning.UrgentPing) {
 			var all Searches
 			for i := range routes {
 				routes[i].Update(now, Failed)
@@ -84,7 +85,7 @@ func TestSearchesShareABudget(t *testing.T) {
 				probes += routes[i].Due(now, all).Candidates
 			}
 		}
-		if rate := probes / seconds; rate < budget || rate > 2*budget {
+		if rate := probes / seconds; rate < tuning.RelaySearch || rate > 2*tuning.RelaySearch {
 			t.Errorf("%d unreachable hosts: %d probes per second", hosts, rate)
 		}
 	}

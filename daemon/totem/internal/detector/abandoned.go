@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -12,7 +13,7 @@ import (
 // abandoned returns the candidates that do not reply, if they are a quorum and about to continue without this node.
 func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
 	since := d.progress.since
-	if to := d.progress.stallTo; to != 0 && since.Sub(to) < probeAfter {
+	if to := d.progress.stallTo; to != 0 && since.Sub(to) < tuning.ProbeAfter {
 		since = d.progress.stallFrom // the others may not have seen the end of that stall
 	}
 	for _, p := range d.progress.paths.all {
@@ -20,20 +21,20 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 			since = min(since, p.reportedAt.Add(-p.report.Stall)) // its clock for this node has started earlier
 		}
 	}
-	limit := d.cfg.detection() + grace/2
+	limit := d.cfg.detection() + tuning.Grace/2
 	if now < d.stallsAt() || now.Sub(max(since, d.progress.settledAt)) < limit || d.cfg.Quorate == nil {
 		return nil
 	}
 	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
 		p := d.progress.paths.find(id)
-		if p == nil || p.misses() < poorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
+		if p == nil || p.misses() < tuning.PoorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
 			return true
 		}
 		if len(p.unheard) > 0 && !d.backed(id) && !d.cfg.Quorate(d.membersExcept(p.unheard)) {
 			return true // it needs this node
 		}
 		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
-		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-grace && !slices.Contains(p.report.Poor, d.cfg.Self)
+		return p.reportedAt != 0 && now.Sub(p.reportedAt) < d.cfg.Consensus-tuning.Grace && !slices.Contains(p.report.Poor, d.cfg.Self)
 	})
 	// The consensus timeout spares the nodes of which a single JOIN has arrived, so part of their quorum may have failed already.
 	others := silent

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 )
 
 // The consensus timeout has spared two of four peers, because single JOINs have arrived.
@@ -18,7 +20,7 @@ func TestSilentRemainderOfAMajority(t *testing.T) {
 		d.Progress(start, false)
 		d.terms.replying = cfg.Nodes
 		for _, id := range candidates[1:] {
-			d.progress.paths.all = append(d.progress.paths.all, &path{id: id, missed: latest(window)})
+			d.progress.paths.all = append(d.progress.paths.all, &path{id: id, missed: pathmon.Latest(pathmon.Slots)})
 			d.Heard(now.Add(-silence), id, true, nil, false)
 		}
 		if got := d.abandoned(now, candidates); !slices.Equal(got, want) {

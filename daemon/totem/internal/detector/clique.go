@@ -6,17 +6,15 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/earshot"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-const (
-	// maxReport is the size of a frame with a connectivity report. It fits into one packet.
-	maxReport = 1200
-	// maxUnanswered bounds how often the interval of MERGE_DETECT is doubled.
-	maxUnanswered = 5
-)
+// maxReport is the size of a frame with a connectivity report. It fits into one packet.
+const maxReport = 1200
 
 // AppendReport appends this node's view of the matrix to the frame that starts at dst[frame]. Mostly that is nothing.
 func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring Ring) []byte {
@@ -134,7 +132,7 @@ func (d *Detector) MergeInterval(members []totem.NodeID) time.Duration {
 	if d.cfg.Off || !d.matrix.Missing(members) {
 		return d.cfg.Merge
 	}
-	return d.cfg.Merge << min(d.unanswered, maxUnanswered)
+	return pathmon.Backoff{First: d.cfg.Merge, Longest: d.cfg.Merge * time.Duration(tuning.MergeBackoff)}.Nth(d.unanswered)
 }
 
 // MergeDetectSent counts a MERGE_DETECT.

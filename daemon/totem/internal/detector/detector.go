@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/earshot"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -28,6 +29,8 @@ type Config struct {
 	Logf         func(format string, args ...any)
 	// Off makes the detector send nothing and advise nothing, like upstream.
 	Off bool
+
+	probes pathmon.Schedule
 }
 
 // Ring is the last ring that the owner has installed.
@@ -67,6 +70,9 @@ type Detector struct {
 	// Suspicion restarts in a successor process, as after any stall.
 	Suspicion Suspicion `handover:"-"`
 
+	// Monitor serves the other readers too, because the probes carry the detector's reports.
+	Monitor pathmon.Monitor `handover:"-"`
+
 	reports []wire.Hearing `handover:"-"`
 }
 
@@ -81,14 +87,15 @@ func (d *Detector) Configure(cfg Config) {
 			d.forget(id, "it was removed from the nodelist")
 		}
 	}
-	d.cfg = cfg
+	rank, _ := slices.BinarySearch(cfg.Nodes, cfg.Self)
+	cfg.probes = pathmon.NewSchedule(rank, len(cfg.Nodes), cfg.Token, cfg.detection())
+	d.cfg, d.Monitor.Schedule = cfg, cfg.probes
 	d.applyTerms()
 }
 
-// Running reports the time of an input, and that of the one before. A long gap in the heartbeat timer is a stall of this
-// process, which says nothing about the others.
-func (d *Detector) Running(now, before clock.Instant) {
-	if now.Sub(before) > d.matrix.Window/2 {
+// Running reports the time of an input, that of the one before, and when the owner's earliest timer was due.
+func (d *Detector) Running(now, before, due clock.Instant) {
+	if d.Monitor.Pause.Running(now, before, due); d.Monitor.Pause.Ending(now) > d.matrix.Window/2 {
 		d.matrix.Slept(now)
 	}
 }

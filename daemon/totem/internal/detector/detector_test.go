@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -102,12 +103,13 @@ func observe(reports map[totem.NodeID]wire.Suspicion, committing bool, stallAt t
 			}
 			d.Heard(now, id, true, trailer, false)
 		}
-		v := d.Suspicion.Tick(now, ids{1, 2, 3, 4, 5}, committing)
+		v := d.Suspicion.Tick(now, d.Monitor.Pause, ids{1, 2, 3, 4, 5}, committing)
 		first(&got.gather, now, v.Gather)
 		first(&got.lost, now, slices.Equal(d.Suspicion.Lost(), ids{5}))
 		first(&got.failed, now, slices.Equal(v.Failed, ids{5}))
 		if now = v.Next; now.Sub(start) == stallAt {
 			now = now.Add(time.Second)
+			d.Running(now, v.Next, v.Next)
 		}
 	}
 	return got
@@ -146,7 +148,7 @@ func TestNewCandidateGetsTheWholeTimeout(t *testing.T) {
 		if elapsed >= named {
 			watched = ids{1, 2}
 		}
-		v := d.Suspicion.Tick(start.Add(elapsed), watched, false)
+		v := d.Suspicion.Tick(start.Add(elapsed), pathmon.Pause{}, watched, false)
 		if failed, want := len(v.Failed) > 0, elapsed == named+time.Second; failed != want {
 			t.Fatalf("%v after the node became a candidate: failed is %v, want %v", elapsed-named, failed, want)
 		}

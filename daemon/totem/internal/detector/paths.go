@@ -2,42 +2,29 @@ package detector
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 	"sort"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-const (
-	// window is the number of rounds of probes that are remembered.
-	window = 64
-	// Rounds is the modulus of the round number on the wire.
-	Rounds = 32
-
-	// A path is poor if it misses twice as many probes as the worst path to the best quorum, and poorMargin more. Loss that
-	// hits all nodes alike, or this node, makes no path poor. The smaller margin applies to a node that is under suspicion.
-	poorMargin, suspectMargin = 8, 4
-
-	// queueing is the delay, beyond the shortest round trip of a path, that shows a full queue.
-	queueing = 50 * time.Millisecond
-)
+// A path is poor if it misses twice as many probes as the worst path to the best quorum, and tuning.PoorMargin more. Loss that
+// hits all nodes alike, or this node, makes no path poor. suspectMargin applies to a node that is under suspicion.
+func suspectMargin() int { return tuning.PoorMargin / 2 }
 
 // path is what probes show of another node.
 type path struct {
 	id totem.NodeID
-	// Bit i stands for the probe of i rounds ago. missed has those whose reply is overdue.
-	sent, answered, missed uint64
-	// alive has the rounds in which the token or any reply arrived, however late.
-	alive uint64
-	// queued has the probes that took much longer than the shortest, and stalled those that took chargeAfter longer.
-	queued, stalled uint64
-	shortest        time.Duration
-	// slow is set if the last reply, however late, took longer than slowReply.
-	slow bool
+	// History is that of the monitor, for the rounds in which the detector has watched the peer's current daemon.
+	pathmon.History
+	rtt     pathmon.RTT
+	watched pathmon.Bits
+	// missed has the probes whose reply is overdue.
+	missed pathmon.Bits
 	// repliedAt is the last reply in time, and excusedAt the last one at which a stall had another cause.
 	repliedAt, excusedAt clock.Instant
 	// inconclusiveAt is the last reply at which this node could not tell a fault of the peer from its own. That postpones only the
@@ -54,24 +41,19 @@ type path struct {
 	separatedAt clock.Instant
 }
 
-func (p *path) misses() int { return bits.OnesCount64(p.missed) }
+func (p *path) misses() int { return p.missed.Count() }
 
 // randomLosses counts the lost probes, but only two of each outage.
 func (p *path) randomLosses() int {
-	lost := p.missed &^ p.answered
-	return bits.OnesCount64(lost &^ (lost >> 1 & (lost >> 2)))
+	lost := p.missed &^ p.Answered
+	return (lost &^ (lost >> 1 & (lost >> 2))).Count()
 }
 
 func (p *path) worseThan(misses, margin int) bool { return p.misses() >= 2*misses+margin }
 
-// latest is the mask of the last n rounds.
-func latest(n int) uint64 { return 1<<max(n, 0) - 1 }
-
-// paths measures the round trips to the nodes that are being probed.
+// paths compares the nodes that are being probed.
 type paths struct {
-	all    []*path // by ID
-	round  uint8
-	sentAt [Rounds]clock.Instant
+	all []*path // by ID
 	// baseline is the number of misses of the worst path to the best quorum; window if there is no quorum.
 	baseline int
 	// background is the recent peak of the random loss that all paths share. One window is too small a sample: under lasting
@@ -87,67 +69,51 @@ func (t *paths) find(id totem.NodeID) *path {
 	return nil
 }
 
-// begin starts a round of probes to nodes, which are in ascending order. Replies are overdue after patience rounds.
-func (t *paths) begin(now clock.Instant, nodes []totem.NodeID, patience int) {
+func (p *path) update(m *pathmon.Monitor) {
+	record := m.Path(p.id)
+	p.History, p.rtt = record.Within(p.watched), record.RTT
+}
+
+// begin follows the start of a round of probes to nodes, which are in ascending order.
+func (t *paths) begin(m *pathmon.Monitor, nodes []totem.NodeID) {
 	all := make([]*path, len(nodes))
 	for i, id := range nodes {
 		p := t.find(id)
 		if p == nil {
 			p = &path{id: id}
+			m.Path(id).Restart() // a round trip that has risen before the stall is no queue
 		}
-		p.sent, p.answered, p.alive, p.queued = p.sent<<1|1, p.answered<<1, p.alive<<1, p.queued<<1
-		p.stalled <<= 1
-		p.missed = (p.sent&^p.answered | p.stalled) &^ latest(patience)
+		p.watched = p.watched<<1 | 1
+		p.update(m)
+		p.missed = (p.Sent&^p.Answered | p.Stalled) &^ pathmon.Latest(m.Timeout)
 		all[i] = p
 	}
-	t.all, t.round = all, (t.round+1)%Rounds
-	t.sentAt[t.round] = now
-	if t.round == 0 {
+	if t.all = all; m.Round()%(pathmon.Slots/2) == 0 {
 		t.background = t.background * 7 / 8
-	}
-}
-
-func (t *paths) reply(now clock.Instant, from totem.NodeID, round uint8, patience int) {
-	p := t.find(from)
-	if p == nil {
-		return
-	}
-	took := now.Sub(t.sentAt[round%Rounds])
-	p.alive, p.slow = p.alive|1, took > slowReply
-	probe := p.sent & latest(patience) & (1 << ((t.round - round) % Rounds)) &^ p.answered
-	if probe == 0 {
-		return
-	}
-	p.answered, p.shortest, p.repliedAt = p.answered|probe, min(cmp.Or(p.shortest, took), took), now
-	if took > p.shortest+queueing {
-		p.queued |= probe
-	}
-	if took > p.shortest+chargeAfter {
-		p.stalled |= probe
 	}
 }
 
 // excuse keeps a stall from counting against a node, up to its last reply, while there is a likelier cause. Otherwise a short
 // fault during another one, or during a backlog, would end in an eviction.
 func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
-	patience := c.patience()
-	recent, tokenTimeout := latest(2*patience), latest(max(int(c.Token/c.interval()), patience)+1)
+	timeout := c.probes.Timeout
+	recent, tokenTimeout := pathmon.Latest(2*timeout), pathmon.Latest(max(int(c.Token/c.probes.Interval), timeout)+1)
 	var silent bool
 	var dead, poor []*path
 	for _, p := range t.all {
 		if slices.Contains(candidates, p.id) {
-			if p.sent&^p.alive&tokenTimeout == tokenTimeout {
+			if p.Sent&^p.Alive&tokenTimeout == tokenTimeout {
 				dead = append(dead, p)
 			}
-			silent = silent || p.answered&latest(patience+1) == 0 && p.missed != 0
+			silent = silent || p.Answered&pathmon.Latest(timeout+1) == 0 && p.missed != 0
 			if slices.Contains(t.poor, p.id) {
 				poor = append(poor, p)
 			}
 		}
 	}
 	for _, p := range t.all {
-		prompt := p.missed == 0 && bits.OnesCount64(p.queued) < suspectMargin && bits.Len64(p.sent) >= min(3*patience, window)
-		working := p.missed&recent == 0 && p.answered&latest(patience+1) != 0 // thinning can leave no recent miss
+		prompt := p.missed == 0 && p.Queued.Count() < suspectMargin() && p.Sent.Span() >= min(3*timeout, pathmon.Slots)
+		working := p.missed&recent == 0 && p.Answered&pathmon.Latest(timeout+1) != 0 // thinning can leave no recent miss
 		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 1) }
 		// To a node with heavy loss of its own, any peer can seem dead.
 		confirmed := func(o *path) bool {
@@ -163,13 +129,12 @@ func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 // again, so beside a C node one stall can span several. Postponing this node's withdrawal needs more evidence than postponing
 // the peer's eviction, so that the withdrawal still comes first.
 func (t *paths) separateOutages() {
-	const replies = 4
 	for _, p := range t.all {
-		run, lost := bits.TrailingZeros64(^((p.answered &^ p.queued) >> 1)), bits.OnesCount64(p.missed&^p.answered)
-		if lost > 0 && run >= replies && lost >= 2*p.randomLosses() {
+		run, lost := ((p.Answered &^ p.Queued) >> 1).Run(), (p.missed &^ p.Answered).Count()
+		if lost > 0 && run >= tuning.Streak && lost >= 2*p.randomLosses() {
 			p.inconclusiveAt = p.repliedAt
 		}
-		if lost > 0 && run >= 2*replies && lost >= 3*p.randomLosses() {
+		if lost > 0 && run >= 2*tuning.Streak && lost >= 3*p.randomLosses() {
 			p.excusedAt = p.repliedAt
 		}
 	}
@@ -178,17 +143,17 @@ func (t *paths) separateOutages() {
 // abstain applies to a node with a fault of its own. If it is overloaded, a peer must be a culprit throughout its timeout,
 // because in an overloaded cluster each is for a moment. If it misses probes on most paths, the peer's must not be the best.
 // If half of its probes are queued on every path, it judges nobody.
-func (t *paths) abstain(patience int, overloaded bool, culprits []totem.NodeID) {
-	recent := latest(2 * patience)
-	impaired := func(p *path) int { return bits.OnesCount64((p.missed | p.queued) & recent) }
-	fewest, congested := window, true
+func (t *paths) abstain(timeout int, overloaded bool, culprits []totem.NodeID) {
+	recent := pathmon.Latest(2 * timeout)
+	impaired := func(p *path) int { return ((p.missed | p.Queued) & recent).Count() }
+	fewest, congested := pathmon.Slots, true
 	for _, p := range t.all {
 		fewest = min(fewest, impaired(p))
-		congested = congested && p.queued != 0 && 2*bits.OnesCount64(p.queued&recent) >= bits.OnesCount64(p.sent&recent)
+		congested = congested && p.Queued != 0 && 2*(p.Queued&recent).Count() >= (p.Sent&recent).Count()
 	}
 	for _, p := range t.all {
-		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin
-		if overloaded && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < window || congested {
+		best := impaired(p) == fewest && p.randomLosses() < 2*t.background+suspectMargin()
+		if overloaded && !slices.Contains(culprits, p.id) || best && t.baseline > 0 && t.baseline < pathmon.Slots || congested {
 			p.inconclusiveAt = p.repliedAt
 		}
 	}
@@ -196,41 +161,36 @@ func (t *paths) abstain(patience int, overloaded bool, culprits []totem.NodeID) 
 
 // failsAfter reports whether a node has missed a probe that was sent after an instant. Only that shows that its fault has
 // outlasted the instant, because a stall continues until the ring has recovered.
-func (t *paths) failsAfter(now clock.Instant, p *path, at clock.Instant) bool {
-	for ago := range uint8(Rounds) {
-		sent := t.sentAt[(t.round-ago)%Rounds]
-		if (p.sent&^p.answered|p.missed)>>ago&1 != 0 && sent >= at && now.Sub(sent) >= p.shortest+grace/2 {
-			return true
-		}
-	}
-	return false
+func (p *path) failsAfter(m *pathmon.Monitor, now, at clock.Instant) bool {
+	record, wait := m.Path(p.id), min(p.rtt.Min, tuning.ProbeTimeout)+tuning.Grace/2
+	return (p.Sent&^p.Answered|p.missed)&record.Since(at)&^record.Since(now.Add(1-wait))&pathmon.Latest(pathmon.Slots/2) != 0
 }
 
 // countQueued counts delayed probes as missed, for this round. An overloaded link drops the bursts of the ring, but few probes.
-func (t *paths) countQueued(patience int) {
+func (t *paths) countQueued(timeout int) {
 	for _, p := range t.all {
-		p.missed |= p.queued &^ latest(patience)
+		p.missed |= p.Queued &^ pathmon.Latest(timeout)
 	}
 }
 
 // compare finds the poor paths. quorate reports whether some other nodes have quorum together with this one.
-func (t *paths) compare(patience int, quorate func(others []totem.NodeID) bool) {
+func (t *paths) compare(timeout int, quorate func(others []totem.NodeID) bool) {
 	t.baseline, t.poor = 0, t.poor[:0]
 	var best []totem.NodeID
-	leastLost := window
+	leastLost := pathmon.Slots
 	for _, p := range slices.SortedStableFunc(slices.Values(t.all), func(a, b *path) int { return a.misses() - b.misses() }) {
-		if p.answered>>patience != 0 {
+		if p.Answered>>timeout != 0 {
 			best, leastLost = append(best, p.id), min(leastLost, p.randomLosses())
 		}
 	}
 	switch needed := sort.Search(len(best)+1, func(n int) bool { return quorate(best[:n]) }); {
 	case needed > len(best):
-		t.baseline = window
+		t.baseline = pathmon.Slots
 	case needed > 0:
 		t.baseline, t.background = t.find(best[needed-1]).misses(), max(t.background, leastLost)
 	}
 	for _, p := range t.all {
-		if p.worseThan(max(t.baseline, t.background), poorMargin) {
+		if p.worseThan(max(t.baseline, t.background), tuning.PoorMargin) {
 			t.poor = append(t.poor, p.id)
 		}
 	}

@@ -5,24 +5,17 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
 // An eviction is a power cycle, so the configured timeouts decide it. A failure is a stall that outlasts the token timeout, and
 // shorter ones never count.
-const (
-	// toleratedFailures of a series cause no quarantine, and toleratedEvictions only a short one.
-	toleratedFailures, toleratedEvictions = 2, 2
-	// shortProbation is far below the timeout of any watchdog that would have survived the eviction itself.
-	shortProbation = 4 * time.Second
-)
 
-// seriesGap is how long a node must work after its return to end a series of failures. Then it stalls the ring for a fifth
-// of the time at most.
-func (c *Config) seriesGap() time.Duration { return 4 * c.detection() }
+func (c *Config) detections(n int) time.Duration { return time.Duration(n) * c.detection() }
 
-// longestProbation keeps a node that passes each probation and then fails from stalling the ring for a tenth of the time.
-func (c *Config) longestProbation() time.Duration { return 12 * c.detection() }
+func (c *Config) longestProbation() time.Duration { return c.detections(tuning.LongestProbation) }
 
 // record is the history of a node that has stalled delivery.
 type record struct {
@@ -64,7 +57,7 @@ func (r *record) blame(now, from clock.Instant) {
 // countFailure is called throughout the failure that began at from.
 func (r *record) countFailure(c *Config, now, from clock.Instant) {
 	switch {
-	case r.failures == 0 || from.Sub(r.failingUntil) > c.seriesGap():
+	case r.failures == 0 || from.Sub(r.failingUntil) > c.detections(tuning.SeriesGap):
 		r.failures, r.evictions, r.failingSince = 1, 0, from
 	case r.blamedAt > r.failingUntil:
 		r.failures++
@@ -141,10 +134,10 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	if !d.Replies(r.id) && slices.ContainsFunc(candidates, other) {
 		return
 	}
-	if earlier := r.relapses(); earlier < toleratedEvictions {
-		r.probation = min(shortProbation, d.cfg.detection())
+	if earlier := r.relapses(); earlier < tuning.ToleratedFailures {
+		r.probation = min(tuning.ShortProbation, d.cfg.detection())
 	} else {
-		r.probation = min(d.cfg.detection()<<min(earlier-toleratedEvictions, 4), d.cfg.longestProbation())
+		r.probation = pathmon.Backoff{First: d.cfg.detection(), Longest: d.cfg.longestProbation()}.Nth(earlier - tuning.ToleratedFailures)
 	}
 	r.until, r.seenAt = now.Add(r.probation), now
 	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery. It is readmitted after responding reliably for %d ms, "+
@@ -169,7 +162,7 @@ func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.Nod
 				r.evictions++
 			}
 		case !doomed && slices.Contains(failed, r.id):
-			if r.attempts++; r.attempts > toleratedFailures {
+			if r.attempts++; r.attempts > tuning.ToleratedFailures {
 				d.impose(now, r, members)
 			}
 		}
@@ -187,9 +180,9 @@ func (d *Detector) review(now clock.Instant) {
 		switch {
 		case p == nil || now.Sub(r.seenAt) > d.cfg.longestProbation():
 			d.Readmit(id, "it is down")
-		case p.worseThan(t.baseline, suspectMargin) && p.missed&latest(d.cfg.patience()+1) != 0:
+		case p.worseThan(t.baseline, suspectMargin()) && p.missed&pathmon.Latest(d.cfg.probes.Timeout+1) != 0:
 			r.until = now.Add(r.probation)
-		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > late: // the ring must have recovered first
+		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > tuning.ProbeTimeout: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")
 			r.served++
 		}

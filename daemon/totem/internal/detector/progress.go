@@ -2,31 +2,18 @@ package detector
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // This file finds the node that stalls delivery. Nothing is sent while the ring makes progress. During a stall all nodes
 // probe each other, and the stall is blamed on those that a quorum finds to respond poorly.
-
-const (
-	// probeAfter is the length of a stall that starts the probes, and chargeAfter that of one that is blamed on a node.
-	probeAfter  = 300 * time.Millisecond
-	chargeAfter = 500 * time.Millisecond
-	// late is the delay beyond which a reply, or this node's own timer, is of no use to a ring.
-	late = time.Second
-	// grace lets upstream's timeouts expire first when a node has simply died.
-	grace = 500 * time.Millisecond
-	// probeSpacing is the least average time between the probes that a node sends, and between those that it receives.
-	probeSpacing = 5 * time.Millisecond
-	// probeGroup is the number of nodes that start their rounds together.
-	probeGroup = 10
-)
 
 // progress restarts in a successor process.
 type progress struct {
@@ -39,16 +26,15 @@ type progress struct {
 	recoveredAt, settledAt clock.Instant
 
 	probeUntil clock.Instant
-	firstAt    clock.Instant // when the first round is due; 0 while none is needed
 	roundAt    clock.Instant // of the last round; 0 while there are none
 	paths      paths
 	// explainedAt is when a candidate was last silent, which accounts for any stall.
 	explainedAt clock.Instant
 	// accusedAt is when a healthy member last found this node poor. Its missed probes then prove nothing about other nodes.
 	accusedAt clock.Instant
-	// starved has the rounds for which this node has waited for the CPU, as paths.sent has. delayed also has short waits, which
+	// starved has the rounds for which this node has waited for the CPU. delayed also has short waits, which
 	// show an overload only together with loss on all paths.
-	starved, delayed uint64
+	starved, delayed pathmon.Bits
 	// culprits are the poor nodes that a quorum confirms.
 	culprits []totem.NodeID
 
@@ -59,34 +45,9 @@ type progress struct {
 // detection is the time that upstream needs to remove a dead node.
 func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
 
-// spacing limits a node to 200 probes per second, and the cluster to 2000. Nodes can share a host or an uplink, and probes that
-// overload it would prolong the stall that started them.
-func (c *Config) spacing() time.Duration {
-	return probeSpacing * time.Duration(max(len(c.Nodes), probeGroup)) / probeGroup
-}
-
-// interval is that of the probes. The window fits into the detection time, if the spacing allows that. Beyond ten nodes it
-// grows with the number of paths.
-func (c *Config) interval() time.Duration {
-	least := time.Duration(max(len(c.Nodes), 5)) * c.spacing()
-	return min(max(c.detection()/80, least), time.Duration(max(len(c.Nodes)*len(c.Nodes), 100))*time.Millisecond)
-}
-
-// phase delays this node's rounds, by less than an interval. All nodes notice a stall at the same moment, and would otherwise
-// put a probe for each pair of nodes on the network at once.
-func (c *Config) phase() time.Duration {
-	rank, _ := slices.BinarySearch(c.Nodes, c.Self)
-	return time.Duration(rank-rank%probeGroup) * c.spacing()
-}
-
 // deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.
 func (c *Config) deadline() time.Duration {
-	return c.detection() + max(grace, grace/2+c.interval()*5/4)
-}
-
-// patience is the number of rounds after which a reply is too late for a usable ring.
-func (c *Config) patience() int {
-	return min(max(int(min(late, c.Token/2)/c.interval()), 2), Rounds*3/4)
+	return c.detection() + max(tuning.Grace, tuning.Grace/2+c.probes.Interval*5/4)
 }
 
 // Progress reports that this node has delivered further messages, or that all members have all that there are.
@@ -97,11 +58,11 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 	}
 	since := now
 	// The first progress covers what was waiting before a stall, but not what clients have sent during it.
-	if last := max(p.at, p.since); !idle && p.stallTo == now && now.Sub(last) >= chargeAfter {
+	if last := max(p.at, p.since); !idle && p.stallTo == now && now.Sub(last) >= tuning.Outage {
 		since = last
 	}
 	if elapsed := since.Sub(p.since); elapsed > 0 {
-		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= probeAfter)
+		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= tuning.ProbeAfter)
 	}
 	p.at, p.since, p.idle, p.settledAt = now, since, idle, p.recoveredAt
 }
@@ -126,11 +87,11 @@ func (d *Detector) stallsAt() clock.Instant {
 	if d.progress.idle {
 		return d.progress.since.Add(max(d.cfg.Token/2, 2*d.cfg.Hold))
 	}
-	return d.progress.since.Add(max(probeAfter, d.cfg.tolerance()-d.progress.tolerated.used))
+	return d.progress.since.Add(max(tuning.ProbeAfter, d.cfg.tolerance()-d.progress.tolerated.used))
 }
 
 func (d *Detector) countStall(now clock.Instant) {
-	if p := &d.progress; !p.idle && now.Sub(p.since) >= chargeAfter {
+	if p := &d.progress; !p.idle && now.Sub(p.since) >= tuning.Outage {
 		p.stallFrom, p.stallTo = p.since, now
 	}
 }
@@ -138,12 +99,8 @@ func (d *Detector) countStall(now clock.Instant) {
 // NextRound returns when Round is due.
 func (d *Detector) NextRound(now clock.Instant) clock.Instant {
 	switch p := &d.progress; {
-	case p.roundAt != 0:
-		// The interval varies by a quarter, so that the probes cannot lock on to the phase of a periodic fault.
-		spread := time.Duration(int(p.paths.round) * 13 % Rounds)
-		return p.roundAt.Add(d.cfg.interval() * (3*Rounds/2 + spread) / (2 * Rounds))
-	case p.firstAt != 0:
-		return p.firstAt
+	case d.Monitor.Next() != clock.Never:
+		return d.Monitor.Next()
 	case d.cfg.Off || p.since == 0:
 		return clock.Never
 	case now < p.probeUntil || d.quarantine.active():
@@ -154,8 +111,8 @@ func (d *Detector) NextRound(now clock.Instant) clock.Instant {
 
 // Advice is the result of a Round.
 type Advice struct {
-	// Probe are the nodes to send a probe to.
-	Probe []totem.NodeID
+	// Probe are the probes of all readers of the monitor.
+	Probe []pathmon.Probe
 	// Large asks for full datagrams, because small ones slip through a congested queue. It is not set if a quorum misses
 	// probes or this node is starved, so that they do not add to an overload that affects all nodes.
 	Large bool
@@ -163,42 +120,59 @@ type Advice struct {
 	Failed []totem.NodeID
 }
 
-// Round evaluates the probes so far. tokenAt is the last token, and candidates are the members, or those of the ring being formed.
-func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) Advice {
-	p, interval := &d.progress, d.cfg.interval()
-	lateness := now.Sub(d.NextRound(now))
-	if lateness > late {
+// Round runs a round of the monitor. tokenAt is the last token, and candidates are the members, or those of the ring being formed.
+func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) (a Advice) {
+	p, m := &d.progress, &d.Monitor
+	lateness := m.Pause.Since(d.NextRound(now))
+	if lateness > tuning.ProbeTimeout && (d.Probing() || now >= d.stallsAt()) {
 		p.since = now // this node was paused, and has observed nothing
 	}
-	if now >= d.stallsAt() {
-		p.probeUntil = now.Add(window * interval)
+	if !d.cfg.Off && p.since != 0 && now >= d.stallsAt() {
+		d.keepProbing(now)
 	}
-	if now >= p.probeUntil && !d.quarantine.active() {
+	var targets []totem.NodeID
+	if now < p.probeUntil || d.quarantine.active() {
+		targets = d.targets(now, candidates)
+		m.Request(now, pathmon.Detector, targets, 1)
+	} else if m.Request(now, pathmon.Detector, nil, 0); d.Probing() {
 		*p = progress{since: p.since, idle: p.idle, tolerated: p.tolerated}
-		return Advice{}
 	}
-	if p.firstAt = cmp.Or(p.firstAt, now.Add(d.cfg.phase())); now < p.firstAt {
-		return Advice{}
+	if now < m.Next() {
+		return a
 	}
 	for _, path := range p.paths.all {
 		if tokenAt > p.roundAt && d.terms.of(path.id) != nil {
-			path.alive |= 1
+			m.Path(path.id).Alive |= 1
 		}
 	}
-	if p.roundAt, p.starved = now, p.starved<<1; lateness > queueing {
+	if m.Begin(now); m.Pending(pathmon.Detector) {
+		p.paths.begin(m, targets)
+		a = d.judge(now, tokenAt, lateness, candidates)
+	}
+	a.Probe = m.Send(now)
+	return a
+}
+
+// keepProbing continues the probes until all that are remembered now have been replaced.
+func (d *Detector) keepProbing(now clock.Instant) {
+	d.progress.probeUntil = now.Add(pathmon.Slots * d.cfg.probes.Interval)
+}
+
+// judge evaluates the probes so far. lateness is that of this round.
+func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, candidates []totem.NodeID) Advice {
+	p := &d.progress
+	if p.roundAt, p.starved = now, p.starved<<1; lateness > tuning.QueueDelay {
 		p.starved |= 1
 	}
-	if p.delayed <<= 1; lateness > queueing/5 {
+	if p.delayed <<= 1; lateness > tuning.QueueDelay/5 {
 		p.delayed |= 1
 	}
-	targets := d.targets(now, candidates)
-	p.paths.begin(now, targets, d.cfg.patience())
 	p.paths.excuse(&d.cfg, candidates)
 	if d.cfg.Echo && !d.allReply(candidates) {
 		p.paths.separateOutages()
 	}
 	overloaded := p.starved != 0 || p.paths.background > 0 && p.delayed != 0
-	p.paths.abstain(d.cfg.patience(), overloaded, p.culprits)
+	p.paths.abstain(d.cfg.probes.Timeout, overloaded, p.culprits)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -206,24 +180,25 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	failed = append(failed, d.separate(now, candidates)...)
 	d.review(now)
 	if d.restrained(now) {
-		return Advice{Probe: p.paths.thin(d.cfg.patience()), Failed: failed}
+		p.paths.thin(&d.Monitor)
+		return Advice{Failed: failed}
 	}
-	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < late || len(d.quarantine.onProbation()) > 0
-	congested := p.paths.baseline >= suspectMargin || p.starved != 0
-	return Advice{Probe: targets, Large: troubled && len(targets) > 1 && !congested, Failed: failed}
+	troubled := p.stallTo != 0 && now.Sub(p.stallTo) < tuning.ProbeTimeout || len(d.quarantine.onProbation()) > 0
+	congested := p.paths.baseline >= suspectMargin() || p.starved != 0
+	return Advice{Large: troubled && len(p.paths.all) > 1 && !congested, Failed: failed}
 }
 
 // findPoorPaths compares the paths. While no candidate accounts for a long stall, it also counts queued probes as missed.
 // A starved node does not: on overloaded hosts, some node is always slower than the others by chance.
 func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
-	p, patience := &d.progress, d.cfg.patience()
+	p, timeout := &d.progress, d.cfg.probes.Timeout
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
-	switch p.paths.compare(patience, d.quorateWith); {
+	switch p.paths.compare(timeout, d.quorateWith); {
 	case slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return candidate(id) && !d.Responds(id) }):
 		p.explainedAt = now
 	case !slices.ContainsFunc(p.paths.poor, candidate) && p.starved == 0 && d.unexplained(now):
-		p.paths.countQueued(patience)
-		p.paths.compare(patience, d.quorateWith)
+		p.paths.countQueued(timeout)
+		p.paths.compare(timeout, d.quorateWith)
 	}
 }
 
@@ -237,8 +212,8 @@ func (d *Detector) unexplained(now clock.Instant) bool {
 // Probing reports whether there is a quarantine, or has recently been a stall.
 func (d *Detector) Probing() bool { return d.progress.roundAt != 0 }
 
-// LastRound returns the number for the probes of the last Round.
-func (d *Detector) LastRound() uint8 { return d.progress.paths.round }
+// Watches reports whether the detector has requested the probes to a node.
+func (d *Detector) Watches(id totem.NodeID) bool { return d.progress.paths.find(id) != nil }
 
 // targets omits the nodes that would not reply even if they were healthy.
 func (d *Detector) targets(now clock.Instant, candidates []totem.NodeID) []totem.NodeID {
@@ -260,7 +235,7 @@ func (d *Detector) quorateWith(others []totem.NodeID) bool {
 }
 
 func (d *Detector) current(now clock.Instant, p *path) bool {
-	return p.reportedAt != 0 && now.Sub(p.reportedAt) <= time.Duration(d.cfg.patience())*d.cfg.interval()
+	return p.reportedAt != 0 && now.Sub(p.reportedAt) <= time.Duration(d.cfg.probes.Timeout)*d.cfg.probes.Interval
 }
 
 // confirmed reports whether a quorum finds a node poor. Nodes that send no reports are taken to agree. So two nodes with a
@@ -270,7 +245,7 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 	var witnesses, abstaining []totem.NodeID
 	for _, p := range t.all {
 		switch {
-		case p.answered == 0 || slices.Contains(t.poor, p.id):
+		case p.Answered == 0 || slices.Contains(t.poor, p.id):
 		case !d.Replies(p.id):
 			abstaining = append(abstaining, p.id)
 		case d.current(now, p) && slices.Contains(p.report.Poor, id):
@@ -280,7 +255,7 @@ func (d *Detector) confirmed(now clock.Instant, id totem.NodeID) bool {
 	// Delay alone needs witnesses, because bursts also delay the probes of healthy nodes. So does loss on all paths: it takes
 	// single links down, and spares the short replies of the nodes that abstain.
 	accused := t.find(id)
-	lossy := bits.OnesCount64(accused.missed&^accused.answered) >= poorMargin && t.background < suspectMargin
+	lossy := (accused.missed&^accused.Answered).Count() >= tuning.PoorMargin && t.background < suspectMargin()
 	if lossy && (id > d.cfg.Self || !slices.Contains(accused.report.Poor, d.cfg.Self)) {
 		witnesses = append(witnesses, abstaining...)
 	}
@@ -295,10 +270,10 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		return nil
 	}
 	stall := now.Sub(p.since)
-	during := latest(int(stall/d.cfg.interval()) + 1 + d.cfg.patience()) // the probes that became overdue in the stall
+	during := pathmon.Latest(int(stall/d.cfg.probes.Interval) + 1 + d.cfg.probes.Timeout) // the probes that became overdue in the stall
 	misses := func(id totem.NodeID) int {
 		if path := p.paths.find(id); path != nil && slices.Contains(candidates, id) {
-			return bits.OnesCount64(path.missed & during)
+			return (path.missed & during).Count()
 		}
 		return 0
 	}
@@ -316,14 +291,14 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
 		since := max(p.since, p.accusedAt, path.excusedAt, path.inconclusiveAt)
 		r.blame(now, since)
-		overdue := p.paths.failsAfter(now, path, since.Add(d.cfg.detection()))
-		if !overdue && !p.paths.failsAfter(now, path, max(p.at, since).Add(d.cfg.Token)) {
+		overdue := path.failsAfter(&d.Monitor, now, since.Add(d.cfg.detection()))
+		if !overdue && !path.failsAfter(&d.Monitor, now, max(p.at, since).Add(d.cfg.Token)) {
 			continue
 		}
 		r.countFailure(&d.cfg, now, since)
 		// A node that is simply dead needs no quarantine.
-		if overdue && path.alive&latest(int(d.cfg.Consensus/d.cfg.interval())) != 0 ||
-			r.failures > toleratedFailures && p.paths.failsAfter(now, path, r.failingSince.Add(d.cfg.detection())) {
+		if overdue && path.Alive&pathmon.Latest(int(d.cfg.Consensus/d.cfg.probes.Interval)) != 0 ||
+			r.failures > tuning.ToleratedFailures && path.failsAfter(&d.Monitor, now, r.failingSince.Add(d.cfg.detection())) {
 			d.impose(now, r, candidates)
 		}
 		failingAt := min(r.blamedAt, cmp.Or(path.reportedAt, now))
@@ -338,7 +313,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 // hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
 // the rule of abandoned. A node without the extensions keeps quorum for as long as its membership changes fail, so no time proves it.
 func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool {
-	silent := d.progress.paths.find(id).answered&latest(d.cfg.patience()+2) == 0
+	silent := d.progress.paths.find(id).Answered&pathmon.Latest(d.cfg.probes.Timeout+2) == 0
 	return d.Replies(id) && (d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() || silent)
 }
 
@@ -370,15 +345,15 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	d.checkRestart(from, now.Add(-h.Uptime))
 	d.followExclusion(now, from, member, h.Flags.Has(wire.HealthExcluded))
 	if member && (h.Stall > 0 || len(h.Quarantined) > 0) {
-		p.probeUntil = now.Add(window * d.cfg.interval())
+		d.keepProbing(now)
 	}
 	if h.Flags.Has(wire.HealthReply) {
-		p.paths.reply(now, from, h.Round, d.cfg.patience())
+		d.Responded(now, from, h.Round, false)
 	}
 	if path := p.paths.find(from); path != nil {
 		path.report, path.reportedAt = *h, now
-		running := latest(int(min(h.Uptime/d.cfg.interval(), window))) // a daemon does not answer for its predecessor
-		path.sent, path.missed = path.sent&running, path.missed&running
+		running := pathmon.Latest(int(min(h.Uptime/d.cfg.probes.Interval, pathmon.Slots))) // a daemon does not answer for its predecessor
+		path.watched, path.Sent, path.missed = path.watched&(running|1), path.Sent&running, path.missed&running
 		if !member {
 			path.report.Quarantined = nil
 		} else if slices.Contains(h.Poor, d.cfg.Self) && !slices.Contains(p.paths.poor, from) {
@@ -387,9 +362,14 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	}
 }
 
-// Echoed takes the transport's reply for a node that does not reply itself.
-func (d *Detector) Echoed(now clock.Instant, from totem.NodeID, round uint8) {
-	d.progress.paths.reply(now, from, round, d.cfg.patience())
+// Responded takes the response to any probe of the monitor.
+func (d *Detector) Responded(now clock.Instant, from totem.NodeID, id uint8, full bool) {
+	timely := d.Monitor.Responded(now, from, id, full)
+	if p := d.progress.paths.find(from); p != nil {
+		if p.update(&d.Monitor); timely {
+			p.repliedAt = now
+		}
+	}
 }
 
 // Culprit reports whether a quorum finds that a node responds poorly.
@@ -398,12 +378,12 @@ func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.prog
 // Responds reports whether a node has replied to a recent probe.
 func (d *Detector) Responds(id totem.NodeID) bool {
 	p := d.progress.paths.find(id)
-	return p != nil && p.answered&latest(d.cfg.patience()) != 0
+	return p != nil && p.Answered&pathmon.Latest(d.cfg.probes.Timeout) != 0
 }
 
 // Healthier reports whether node a responds, and clearly better than b in the same rounds. A node that has just joined has had
 // no time to miss probes.
 func (d *Detector) Healthier(a, b totem.NodeID) bool {
 	better, worse := d.progress.paths.find(a), d.progress.paths.find(b)
-	return d.Responds(a) && worse != nil && bits.OnesCount64(worse.missed&better.sent) >= 2*better.misses()+suspectMargin
+	return d.Responds(a) && worse != nil && (worse.missed&better.Sent).Count() >= 2*better.misses()+suspectMargin()
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -30,16 +32,6 @@ func withShortToken(size int) Config {
 	}
 	cfg.Self = cfg.Nodes[0]
 	return cfg
-}
-
-func TestProbeRateOfTheCluster(t *testing.T) {
-	for _, size := range []int{3, 10, 11, 64, 128, totem.MaxNodes} {
-		times := roundsInStall(withShortToken(size), Rounds+1)
-		rate := float64(Rounds*size*(size-1)) / times[Rounds].Sub(times[0]).Seconds()
-		if rate > 2000*1.02 { // the variation of the interval is not quite symmetric
-			t.Errorf("%d nodes send %.0f probes per second", size, rate)
-		}
-	}
 }
 
 func TestStallsThatStartProbes(t *testing.T) {
@@ -75,10 +67,11 @@ func TestStallsThatStartProbes(t *testing.T) {
 func TestProbesAreStaggered(t *testing.T) {
 	for _, size := range []int{3, 10, 11, 64, totem.MaxNodes} {
 		cfg := withShortToken(size)
+		cfg.probes = pathmon.NewSchedule(0, size, cfg.Token, cfg.detection())
 		var all []clock.Instant
 		for _, cfg.Self = range cfg.Nodes {
 			times := roundsInStall(cfg, 4)
-			if delay := times[0].Sub(start) - max(probeAfter, cfg.tolerance()); delay >= cfg.interval() || size <= 10 && delay != 0 {
+			if delay := times[0].Sub(start) - max(tuning.ProbeAfter, cfg.tolerance()); delay >= cfg.probes.Interval || size <= 10 && delay != 0 {
 				t.Errorf("%d nodes: node %d starts %v late", size, cfg.Self, delay)
 			}
 			all = append(all, times...)

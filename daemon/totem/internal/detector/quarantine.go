@@ -2,8 +2,10 @@ package detector
 
 import (
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -115,7 +117,6 @@ func (d *Detector) ExcludedBy() []totem.NodeID { return d.quarantine.excludedBy 
 // followExclusion takes whether a probe excludes this node. The members need a round or two to learn of each other's
 // quarantines. A node in a majority follows only its own ring.
 func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member, excluded bool) {
-	const rounds = 3
 	switch q := &d.quarantine; {
 	case now.Sub(q.started) < d.cfg.Token: // the probe may be meant for an earlier process
 	case excluded && (member || d.inMinority()):
@@ -123,7 +124,7 @@ func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member,
 			d.cfg.Logf("This node is quarantined by node %d, because it has stalled the cluster. It rejoins once it responds reliably.", from)
 		}
 		q.excludedBy, q.excludedAt = with(q.excludedBy, from), now
-	case now.Sub(q.excludedAt) > rounds*d.cfg.interval():
+	case now.Sub(q.excludedAt) > time.Duration(tuning.MissedPings)*d.cfg.probes.Interval:
 		d.endIsolation()
 	}
 }

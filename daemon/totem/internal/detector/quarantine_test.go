@@ -1,7 +1,6 @@
 package detector
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -49,8 +48,8 @@ func TestIsolationAfterTheAccuserCrashes(t *testing.T) {
 	} {
 		d, now := isolatedBy(2000)
 		for end := now.Add(d.cfg.detection()); now < end; now = d.NextRound(now) {
-			if slices.Contains(d.Round(now, now, []totem.NodeID{1000}).Probe, 3000) && c.reply != 0 {
-				d.Probed(now, 3000, false, &wire.Health{Flags: c.reply, Round: d.LastRound()})
+			if d.Round(now, now, []totem.NodeID{1000}); d.Watches(3000) && c.reply != 0 {
+				d.Probed(now, 3000, false, &wire.Health{Flags: c.reply, Round: d.Monitor.Round()})
 			}
 		}
 		if d.Isolated() != c.isolated {

@@ -1,11 +1,11 @@
 package detector
 
 import (
-	"math/bits"
 	"slices"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -13,19 +13,12 @@ import (
 // This file lets the quorum rules choose between two halves whose link is nearly dead. Retransmitted tokens would otherwise keep
 // their stalled ring alive until the watchdogs reset all hosts.
 
-const (
-	// separateAfter is half of the timeout of Proxmox VE's watchdog.
-	separateAfter = 30 * time.Second
-	// failingRounds without a reply show that the fault has not ended.
-	failingRounds = 4
-)
-
 func (c *Config) separates() bool { return c.MayWin != nil && !c.NoQuarantine }
 
-func (p *path) replies(rounds int) int { return bits.OnesCount64(p.answered & latest(rounds)) }
+func (p *path) replies(rounds int) int { return (p.Answered & pathmon.Latest(rounds)).Count() }
 
 // reliable needs evidence: a node that has just returned has had no time to miss probes.
-func (p *path) reliable() bool { return p.replies(window/2) >= window*3/8 }
+func (p *path) reliable() bool { return p.replies(pathmon.Slots/2) >= pathmon.Slots*3/8 }
 
 // Separated returns the nodes that must not merge with this one.
 func (d *Detector) Separated() (nodes []totem.NodeID) {
@@ -44,7 +37,7 @@ func (d *Detector) SeparatedFromAll() bool { return len(d.cfg.Nodes) == 2 && d.S
 // time on, because another node of this half may end the stall first.
 func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
 	d.reviewSeparation(now)
-	limit := max(separateAfter, d.cfg.deadline())
+	limit := max(tuning.LongestWait, d.cfg.deadline())
 	if !d.cfg.separates() || d.Stall(now) < limit/2 {
 		return nil
 	}
@@ -53,7 +46,7 @@ func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (faile
 	for _, id := range failed {
 		p := d.progress.paths.find(id)
 		p.separatedAt = now
-		failing = failing || p.replies(failingRounds) == 0
+		failing = failing || p.replies(tuning.Streak) == 0
 	}
 	if !failing || d.Stall(now) < limit {
 		return nil
@@ -71,9 +64,9 @@ func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []totem.NodeID) {
 		case !slices.Contains(candidates, p.id):
 		case !p.report.Flags.Has(wire.HealthSeparates):
 			return nil // it would keep quorum, and commit what it has sent during the stall
-		case 2*p.misses() >= bits.OnesCount64(p.sent|1):
+		case 2*p.misses() >= (p.Sent | 1).Count():
 			lossy = append(lossy, p.id)
-		case p.misses() < poorMargin && p.reliable():
+		case p.misses() < tuning.PoorMargin && p.reliable():
 			healthy = append(healthy, p.id)
 		}
 	}
@@ -91,7 +84,7 @@ func (d *Detector) reviewSeparation(now clock.Instant) {
 		case p.reliable() || silence > d.cfg.longestProbation() || d.cfg.NoQuarantine:
 			p.separatedAt = 0
 		default:
-			d.progress.probeUntil = now.Add(window * d.cfg.interval())
+			d.keepProbing(now)
 		}
 	}
 }

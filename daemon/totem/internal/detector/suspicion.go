@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -125,9 +126,9 @@ func (s *Suspicion) heard(now clock.Instant, from totem.NodeID, trailer []byte, 
 func (s *Suspicion) silentSince(p *peer) clock.Instant { return max(p.heard, s.since) }
 
 // Tick judges the watched nodes: the members, or those of the ring being formed. committing says that they have agreed on it.
-func (s *Suspicion) Tick(now clock.Instant, watched []totem.NodeID, committing bool) Verdict {
-	if !s.Probing() || now.Sub(s.checkAt) > s.tenths(2) {
-		// If the timer was late, this node was stalled, and has observed nothing.
+func (s *Suspicion) Tick(now clock.Instant, pause pathmon.Pause, watched []totem.NodeID, committing bool) Verdict {
+	if !s.Probing() || pause.Since(s.checkAt) > s.tenths(2) {
+		// A node that was paused has observed nothing.
 		s.since, s.beatAt = max(now, s.overdueAt), now
 	}
 	for _, id := range slices.Concat(s.nodes, watched) {

@@ -1,26 +1,22 @@
 package detector
 
 import (
-	"math/bits"
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // This file keeps the probes from filling a narrow link whose queue would drain without them.
 
-const (
-	// slowReply is a round trip that a full queue may explain. The shortest one is no reference, because the first probe
-	// often meets that queue already.
-	slowReply = 3 * queueing
-	// thinning is the number of rounds per probe on a path with slow replies.
-	thinning = 4
-)
+// slow reports whether a full queue may explain the last round trip. The shortest one is no reference, because the first probe
+// often meets that queue already.
+func (p *path) slow() bool { return p.Arrived != 0 && p.rtt.Latest > 3*tuning.QueueDelay }
 
 // Queueing reports whether the probes show a queue on some path.
 func (d *Detector) Queueing() bool {
-	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return p.slow || bits.OnesCount64(p.queued) >= suspectMargin })
+	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return p.slow() || p.Queued.Count() >= suspectMargin() })
 }
 
 // restrained reports whether probes must be few and small: a path has a queue or has yet to show that it has none, and no
@@ -31,18 +27,16 @@ func (d *Detector) restrained(now clock.Instant) bool {
 	if d.quarantine.active() || d.Stall(now) >= limit || slices.ContainsFunc(paths, urgent) {
 		return false
 	}
-	return d.Queueing() || slices.ContainsFunc(paths, func(p *path) bool { return p.answered == 0 })
+	return d.Queueing() || slices.ContainsFunc(paths, func(p *path) bool { return p.Answered == 0 })
 }
 
-// thin cancels most of this round's probes to nodes that reply slowly, and returns the nodes that still get one.
-func (t *paths) thin(patience int) (probed []totem.NodeID) {
-	recent := latest(min(thinning, patience/2)) &^ 1
+// thin cancels most of this round's probes to nodes that reply slowly.
+func (t *paths) thin(m *pathmon.Monitor) {
+	recent := pathmon.Latest(min(tuning.Thinning, m.Timeout/2)) &^ 1
 	for _, p := range t.all {
-		if p.slow && p.alive&latest(patience) != 0 && p.sent&recent != 0 {
-			p.sent &^= 1
-		} else {
-			probed = append(probed, p.id)
+		if p.slow() && p.Alive&pathmon.Latest(m.Timeout) != 0 && p.Sent&recent != 0 {
+			m.Skip(p.id)
+			p.update(m)
 		}
 	}
-	return probed
 }

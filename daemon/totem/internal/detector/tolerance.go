@@ -1,14 +1,15 @@
 package detector
 
-import "time"
+import (
+	"time"
 
-// forgiveness is the time in which a unit of stalled time stops counting.
-const forgiveness = 20
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
+)
 
 // tolerance is the time that stalls may add up to before probes start. It is 0 up to ten nodes. In a large ring, even a healthy
 // membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
 func (c *Config) tolerance() time.Duration {
-	return max(min(10*c.interval()-time.Second, c.Token/2), 0)
+	return max(min(10*c.probes.Interval-time.Second, c.Token/2), 0)
 }
 
 // tolerated is the account of the stalls that count against the tolerance.
@@ -29,6 +30,6 @@ func (t *tolerated) add(c *Config, elapsed time.Duration, stalled bool) {
 	if stalled && (!t.changed || t.failed) {
 		*t = tolerated{used: min(t.used+elapsed, c.tolerance())}
 	} else {
-		*t = tolerated{used: max(t.used-elapsed/forgiveness, 0)}
+		*t = tolerated{used: max(t.used-elapsed/time.Duration(tuning.Forgiveness), 0)}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -15,13 +17,13 @@ const fewest = 4
 
 // Route is one node's part in ordering one ring. The zero value knows no member.
 type Route struct {
-	survey
+	distances
 	off bool // the setting that this node has reported last
 }
 
 // New takes the members in ascending order. The first is the representative.
 func New(self totem.NodeID, members []totem.NodeID) Route {
-	return Route{survey: survey{members: slices.Clone(members), self: slices.Index(members, self), result: make([]time.Duration, len(members))}}
+	return Route{distances: distances{members: slices.Clone(members), self: slices.Index(members, self), result: make([]time.Duration, len(members))}}
 }
 
 // Visit describes a visit of the token.
@@ -35,18 +37,13 @@ type Visit struct {
 	Off bool
 }
 
-// Visit updates the token's trailer. It returns the members to probe, valid until the next call, and in a routing rotation
-// this node's new successor.
-func (r *Route) Visit(v Visit, t *wire.Shortcuts) (probe []totem.NodeID, successor totem.NodeID) {
+// Visit updates the token's trailer, and requests probes. In a routing rotation it returns this node's new successor.
+func (r *Route) Visit(v Visit, m *pathmon.Monitor, t *wire.Shortcuts) (successor totem.NodeID) {
 	if r.self == 0 {
 		r.beginRotation(v.Capable, t)
 	}
 	if v.Capable {
-		changed := false
-		if !v.Off {
-			probe, changed = r.step(v.Now, v.Light)
-		}
-		if changed || v.Off != r.off {
+		if !v.Off && r.update(v.Now, v.Light, m) || v.Off != r.off {
 			t.Route, r.off = t.Route|wire.Outdated, v.Off
 		}
 	}
@@ -58,7 +55,7 @@ func (r *Route) Visit(v Visit, t *wire.Shortcuts) (probe []totem.NodeID, success
 	if t.Route&wire.Routing != 0 {
 		successor = r.choose(t)
 	}
-	return probe, successor
+	return successor
 }
 
 // beginRotation replaces the reports of the last rotation by the representative's decision.
@@ -81,7 +78,7 @@ func (r *Route) choose(t *wire.Shortcuts) totem.NodeID {
 	near := time.Duration(math.MaxInt64)
 	for i, d := range r.result {
 		if unvisited(i) && t.Route&wire.ByNodeID == 0 {
-			near = min(near, d+d/2+noise)
+			near = min(near, d+d/2+tuning.Negligible)
 		}
 	}
 	for k := range r.members {
@@ -95,6 +92,5 @@ func (r *Route) choose(t *wire.Shortcuts) totem.NodeID {
 // Check calls assert for each invariant.
 func (r *Route) Check(members []totem.NodeID, assert func(ok bool, what string)) {
 	assert(slices.Equal(r.members, members), "the route is that of other members")
-	assert(r.probed <= samples*len(members), "a survey does not end")
-	assert(!r.complete || !slices.Contains(r.result, 0), "a complete survey lacks a member")
+	assert(!r.complete || !slices.Contains(r.result, 0), "the distances lack a member")
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 )
 
@@ -17,7 +18,6 @@ const (
 	failPause             = 5 * time.Second
 	// timedRetries precede that if the sequencer is much closer than a rotation.
 	timedRetries = 4
-	retrySlack   = time.Millisecond
 )
 
 // Sender is the state of this node's own messages.
@@ -55,11 +55,11 @@ func (s *Sender) Waiting() bool { return s.requests > 0 }
 func (s *Sender) Withdraw() { s.requests, s.visits = 0, 0 }
 
 // Requested takes a request that was sent, and returns the time after which to repeat it; 0 leaves that to the token.
-func (s *Sender) Requested(roundTrip time.Duration) time.Duration {
+func (s *Sender) Requested(timeout time.Duration) time.Duration {
 	if s.requests++; s.requests > timedRetries {
 		return 0
 	}
-	return (2*roundTrip + retrySlack) << (s.requests - 1)
+	return pathmon.Backoff{First: timeout, Longest: failPause}.Nth(s.requests - 1)
 }
 
 // Late reports whether a request is to be repeated at this token visit.

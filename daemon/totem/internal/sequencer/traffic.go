@@ -5,12 +5,11 @@ import (
 	"sort"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
 const (
-	// shortRotation is a wait that is not worth avoiding.
-	shortRotation = 500 * time.Microsecond
 	// sampleFrames is the least size of a sample, which ends at a token visit.
 	sampleFrames = 8
 	// goodSamples must follow a bad one, so that a borderline load stays with the token.
@@ -67,7 +66,7 @@ func (t *Traffic) Favourable(rotation time.Duration, distances Distances, majori
 		t.Forget()
 		t.doubts = doubts
 	}
-	return t.doubts == 0 && !t.confirming() && rotation >= shortRotation
+	return t.doubts == 0 && !t.confirming() && rotation >= tuning.Negligible
 }
 
 // confirming reports whether so many clients wait for rotations that a request would only add to their latency.
