@@ -82,6 +82,21 @@ func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
 	}
 }
 
+// One JOIN of the node with most of the votes restarts the timeouts of the others, while its own expire.
+func TestOutvotedNodesGiveUpQuorum(t *testing.T) {
+	t.Parallel()
+	s := intermittent(57, 100)
+	if s.Duration = 15 * time.Second; !s.HaveMostVotes(s.Faulty()) {
+		t.Fatalf("another scenario is drawn: %v", s)
+	}
+	for range 60 {
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum() > s.TokenTimeout()/2 {
+			t.Errorf("seed %d: quorum is kept for %v after the eviction", s.Seed, a.run.StaleQuorum())
+		}
+		s.Seed++
+	}
+}
+
 // A daemon can report its loss of quorum only while it runs. The stonith-watchdog-timeout that docs/timeouts.md advises, together
 // with no-quorum-policy=suicide, must allow for that.
 func TestAdvisedFencingOutlastsStaleQuorum(t *testing.T) {

@@ -30,7 +30,7 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 		if p == nil || p.misses() < tuning.PoorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
 			return true
 		}
-		if len(p.unheard) > 0 && !d.backed(id) && !d.cfg.Quorate(d.membersExcept(p.unheard)) {
+		if len(p.unheard) > 0 && !d.backed(id) && !d.cfg.continues(d.membersExcept(p.unheard)) {
 			return true // it needs this node
 		}
 		// Under loss that hits all nodes alike, reports still arrive, and accuse nobody.
@@ -45,10 +45,22 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	if slices.ContainsFunc(silent, d.backed) || !slices.ContainsFunc(silent, heard) {
 		others = append(d.membersExcept(candidates), silent...)
 	}
-	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.Quorate(others) {
+	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.continues(others) {
 		return nil
 	}
 	return silent
+}
+
+// continues reports whether some nodes keep quorum without the others. A minority that has most of the votes cannot quarantine
+// a node, but continues after its consensus timeout.
+func (c *Config) continues(nodes []totem.NodeID) bool {
+	lead := 0
+	for id, votes := range c.Votes {
+		if lead -= int(votes); slices.Contains(nodes, id) {
+			lead += 2 * int(votes)
+		}
+	}
+	return c.Quorate(nodes) || lead > 0 && 2*len(nodes) <= len(c.Nodes) && c.Quorate(c.Nodes)
 }
 
 // backed reports whether a peer has shown that it has a quorum without this node. A short silence does not: the peer may be the only
@@ -56,7 +68,7 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 func (d *Detector) backed(id totem.NodeID) bool {
 	p := d.progress.paths.find(id)
 	heard := d.membersExcept(p.unheard)
-	return slices.Contains(p.report.Poor, d.cfg.Self) || slices.Contains(p.unheard, d.cfg.Self) && d.cfg.Quorate(heard)
+	return slices.Contains(p.report.Poor, d.cfg.Self) || slices.Contains(p.unheard, d.cfg.Self) && d.cfg.continues(heard)
 }
 
 // membersExcept returns the other members of the last ring, without some nodes and those that have announced their exit.
