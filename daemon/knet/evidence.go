@@ -2,9 +2,9 @@ package knet
 
 import (
 	"net/netip"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/knet/packet"
 	"github.com/corosync-go/corosync/daemon/net"
 )
@@ -55,9 +55,6 @@ const (
 	probeIDsBelow = 2 * largeProbe
 )
 
-// formerMTULife is how long large probes keep the size that a path had before it narrowed.
-const formerMTULife = 15 * time.Second
-
 // Probe sends a diagnostic probe on the links that carry the host's traffic, or on all if none is up.
 func (h *Handle) Probe(to NodeID, id uint8, large bool) {
 	n := h.byID[to]
@@ -76,7 +73,7 @@ func (h *Handle) Probe(to NodeID, id uint8, large bool) {
 		if large {
 			// A search falls back to a safe size seconds before it finishes, and that would hide a black hole.
 			length, field = max(l.mtu.ProbeLength(), l.settledLength), field|largeProbe
-			if at := n.evidence.NarrowedAt; at != 0 && h.env.Turns.Now().Sub(at) < formerMTULife {
+			if at := n.evidence.NarrowedAt; at != 0 && h.env.Turns.Now().Sub(at) < tuning.LongestWait/2 {
 				length = max(length, l.formerLength)
 			}
 		}

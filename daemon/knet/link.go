@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/knet/liveness"
 	"github.com/corosync-go/corosync/daemon/knet/packet"
 	"github.com/corosync-go/corosync/daemon/knet/pathmtu"
@@ -73,9 +74,6 @@ func (h *Handle) applyLink(n *host, id uint8) {
 	}
 }
 
-// watchRate is how many hosts a node checks the path MTU of per second, at most.
-const watchRate = 16
-
 // configure takes the parameters from the settings and from the interface.
 func (l *link) configure() {
 	h := l.local.handle
@@ -86,7 +84,7 @@ func (l *link) configure() {
 	}
 	set := pathmtu.Settings{
 		IPv6: l.addr.Addr().Is6(), Interface: l.local.state.MTU, Fixed: h.set.MTU, Interval: h.set.MTUInterval,
-		Envelope: h.crypt.envelope(l.host), Watch: time.Duration(len(h.set.Hosts)) * time.Second / watchRate,
+		Envelope: h.crypt.envelope(l.host), Watch: time.Duration(len(h.set.Hosts)) * time.Second / time.Duration(tuning.MTUChecks),
 	}
 	if set != l.mtu.Settings() {
 		l.settledLength, l.formerLength = 0, 0 // they hold only for one overhead and interface MTU

@@ -137,18 +137,14 @@ func (t *Tunnel) transmit(n *host, now clock.Instant) {
 	t.h.transmit(q.frames[:count])
 	t.dequeue(q, count)
 	if !q.window.Open() {
-		t.h.requestEcho(n, firstWindowProbe+q.window.Round(), q.window.Probe(now, t.roundTrip(n)))
-	}
-}
-
-// roundTrip returns that of the slowest link that carries the traffic of a host.
-func (t *Tunnel) roundTrip(n *host) (longest time.Duration) {
-	for _, l := range t.h.routes.links {
-		if l.host == n {
-			longest = max(longest, l.live.RoundTrip())
+		var roundTrip, timeout time.Duration // of the slowest link that carries the traffic
+		for _, l := range t.h.routes.links {
+			if l.host == n {
+				roundTrip, timeout = max(roundTrip, l.live.RoundTrip()), max(timeout, l.live.ResponseTimeout())
+			}
 		}
+		t.h.requestEcho(n, firstWindowProbe+q.window.Round(), q.window.Probe(now, roundTrip, timeout))
 	}
-	return longest
 }
 
 // replied takes the size field of a reply to a probe.

@@ -92,8 +92,8 @@ var failureMutants = []codeMutant{
 		{"	m.completeRecovery()\n", "	if !MUTANT {\n		m.completeRecovery()\n	}\n"}}},
 	{name: "large frames are retransmitted whole", file: "totem/srp/slices.go", by: "TestLossOfFragmentsIsMasked", edits: []edit{
 		{"{ return c.NetMTU > usualFrame", "{ return !MUTANT && c.NetMTU > usualFrame"}}},
-	{name: "the estimate of a rotation never expires", file: "totem/srp/roundtrip.go", by: "TestRoundTripRises", edits: []edit{
-		{"	if rotation <= 2*base {", "	if MUTANT || rotation <= 2*base {"}}},
+	{name: "the estimate of a rotation never expires", file: "internal/pathmon/rotation.go", by: "TestRoundTripRises", edits: []edit{
+		{"	if r.unloaded &&", "	if !MUTANT && r.unloaded &&"}}},
 
 	{name: "multicasts are not relayed", file: fileRelay, in: "knet", by: "TestRelay", edits: []edit{
 		{"m.To == 0 || m.To == n.ID", "m.To == 0 && !MUTANT || m.To == n.ID"}}},

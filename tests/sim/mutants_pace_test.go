@@ -1,7 +1,8 @@
 package sim
 
 const (
-	filePace  = "totem/srp/pace.go"
+	filePace  = "totem/srp/window.go"
+	fileBudget = "totem/srp/budget.go"
 	fileFlow  = "totem/srp/flowcontrol.go"
 	fileFirst = "totem/srp/tokenfirst.go"
 )
@@ -9,23 +10,19 @@ const (
 // windowMutants break the rules by which windows grow, and those of a token that goes ahead of the messages.
 var windowMutants = []codeMutant{
 	{name: "windows do not shrink after a loss", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"			grown -= max(1, grown/4)\n", "			if !MUTANT {\n				grown -= max(1, grown/4)\n			}\n"}}},
+		{"		if w.recovering == 0 {", "		if !MUTANT && w.recovering == 0 {"}}},
 	{name: "any loss is a want of room", file: filePace, in: "totem/srp", by: "TestFarAway", edits: []edit{
-		{"	if grown <= lossyPace {\n", "	if MUTANT {\n		noise = 0\n	} else if grown <= lossyPace {\n"}}},
-	{name: "rotations may take any time", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	case p.took > longest:\n", "	case p.took > longest && !MUTANT:\n"}}},
-	{name: "nobody waits for a few messages", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"		p.quick = quickVisits\n", "		if !MUTANT {\n			p.quick = quickVisits\n		}\n"}}},
-	{name: "few large frames are still too many", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	if p.quick > 0 && rotation", "	if p.quick > 0 && !MUTANT && rotation"}}},
+		{"	if int(scale) <=", "	if MUTANT {\n		noise = 0\n	} else if int(scale) <="}}},
+	{name: "rotations may take any time", file: fileBudget, in: "totem/srp", by: "TestPace", edits: []edit{
+		{"	if carried >= burst {", "	if MUTANT || carried >= burst {"}}},
+	{name: "nobody waits for a few messages", file: fileBudget, in: "totem/srp", by: "TestPace", edits: []edit{
+		{"		if quick {", "		if quick && !MUTANT {"}}},
 	{name: "who sends less than others stays behind", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	case behind:\n", "	case behind && !MUTANT:\n"}}},
+		{"	case w.saturated >", "	case !MUTANT && w.saturated >"}}},
 	{name: "windows grow beyond their setting", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	return min(visit, startVisit*grown/paceUnit), min(window, startWindow*max(grown, paceUnit)/paceUnit)\n",
-			"	if MUTANT {\n		return startVisit * grown / paceUnit, startWindow * grown / paceUnit\n	}\n" +
-				"	return min(visit, startVisit*grown/paceUnit), min(window, startWindow*max(grown, paceUnit)/paceUnit)\n"}}},
+		{"	return min(visit, startVisit*", "	if MUTANT {\n		visit, rotation = MaxVisit, MaxWindow\n	}\n	return min(visit, startVisit*"}}},
 	{name: "windows do not grow", file: filePace, in: "totem/srp", by: "TestFarAway", edits: []edit{
-		{"		grown += max(1, grown/8)\n", "		if !MUTANT {\n			grown += max(1, grown/8)\n		}\n"}}},
+		{"	case backlog <= visit:", "	case MUTANT || backlog <= visit:"}}},
 	{name: "who sends first takes the window", file: fileFlow, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"	n := max(share, window/uint32(max(members, 1)))\n", "	n := max(share, window/uint32(max(members, 1)))\n	if MUTANT {\n		n = window - min(sent, window)\n	}\n"}}},
 

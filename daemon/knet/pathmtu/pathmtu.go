@@ -4,18 +4,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-)
-
-const (
-	// tries is how often a size is asked for before it counts as too large.
-	tries = 3
-	// patience is the least time for the first answer. It doubles with each try.
-	patience = 100 * time.Millisecond
-	// watch is how often the size in use is checked while packets of that size are sent.
-	watch = time.Second
-	// again is the time to the next search after one that has found less than the interface allows. It doubles each time,
-	// up to the interval.
-	again = time.Second
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // Settings of a link.
@@ -110,7 +100,7 @@ func (s *Search) Payload() int { return max(s.set.Envelope.Payload(s.Size()-s.he
 func (s *Search) ProbeLength() int { return s.Payload() + largestHeader }
 
 // Restart looks for the size anew, at once. The present one holds until then.
-func (s *Search) Restart() { s.search, s.asked, s.next, s.pause = false, 0, 0, again }
+func (s *Search) Restart() { s.search, s.asked, s.next, s.pause = false, 0, 0, tuning.MTUCheck }
 
 // Forget is for a link that is down: the way of its packets may be another one when it comes back.
 func (s *Search) Forget() {
@@ -132,7 +122,7 @@ func (s *Search) Probe(now clock.Instant, rtt time.Duration) (size, length int) 
 			return 0, 0
 		}
 		s.asked = 0
-		if s.try++; s.try >= tries {
+		if s.try++; s.try >= tuning.MissedPings {
 			s.tooLarge(s.wanted)
 		}
 	}
@@ -154,7 +144,7 @@ func (s *Search) Probe(now clock.Instant, rtt time.Duration) (size, length int) 
 	}
 	length = s.set.Envelope.Payload(s.wanted-s.headers()) + largestHeader
 	s.asked = s.set.Envelope.Datagram(length) + s.headers()
-	s.until = now.Add(max(patience, 4*rtt) << s.try)
+	s.until = now.Add(max(tuning.UrgentPing, 4*rtt) << s.try)
 	return s.asked, length
 }
 
@@ -166,7 +156,7 @@ func (s *Search) end(now clock.Instant) {
 	d := s.set.Interval
 	if s.good < s.top() {
 		d = min(d, s.pause)
-		s.pause *= 2
+		s.pause = pathmon.Backoff{Longest: s.set.Interval}.Next(s.pause)
 	}
 	s.next = now.Add(d)
 }
@@ -176,7 +166,7 @@ func (s *Search) check() clock.Instant {
 	if !s.used || s.good <= s.safe() {
 		return clock.Never
 	}
-	return s.checked.Add(max(watch, s.set.Watch))
+	return s.checked.Add(max(tuning.MTUCheck, s.set.Watch))
 }
 
 // Narrow reports whether the last search has found less than the interface sends, and how much that is.

@@ -1,12 +1,8 @@
 package driver
 
-import "github.com/corosync-go/corosync/daemon/clock"
-
-const (
-	// streamBatch messages in one wake-up show that their clients do not wait for each delivery.
-	streamBatch = 4
-	// After quickWakes in close succession, the next one waits, which lets such a stream show.
-	quickWakes = 16
+import (
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // batching lets a stream of small messages share frames on a ring with a sequencer, as waiting for the token otherwise does.
@@ -20,17 +16,17 @@ type batching struct {
 
 // wait reports whether the queued messages wait for more. The alarm then ends that.
 func (b *batching) wait(now clock.Instant) bool {
-	switch due := b.last.Add(streamRotation); {
+	switch due := b.last.Add(tuning.StreamRotation); {
 	case now >= due:
 		b.quick = 0
-	case b.quick >= quickWakes:
+	case b.quick >= tuning.QuickWakes:
 		b.alarm.Set(due)
 		return true
 	default:
 		b.quick++
 	}
-	if b.queued >= streamBatch {
-		b.quick = quickWakes
+	if b.queued >= tuning.FewMessages {
+		b.quick = tuning.QuickWakes
 	}
 	b.last, b.queued = now, 0
 	return false

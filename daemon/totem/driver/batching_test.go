@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
@@ -36,7 +37,7 @@ func TestOnlyStreamsAreBatched(t *testing.T) {
 	for range messages {
 		send()
 	}
-	if most := quickWakes + 1 + int(messages*interval/streamRotation); m.wakes > most {
+	if most := tuning.QuickWakes + 1 + int(messages*interval/tuning.StreamRotation); m.wakes > most {
 		t.Errorf("a stream takes %d frames, want at most %d", m.wakes, most)
 	}
 	r.w.RunFor(time.Second)
@@ -44,12 +45,12 @@ func TestOnlyStreamsAreBatched(t *testing.T) {
 	for m.wakes = 0; m.wakes < messages; {
 		if before := m.wakes; !send() {
 			delayed++
-			if r.w.RunFor(streamRotation); m.wakes == before {
+			if r.w.RunFor(tuning.StreamRotation); m.wakes == before {
 				t.Fatal("a message waits for too long")
 			}
 		}
 	}
-	if delayed > messages/quickWakes {
+	if delayed > messages/tuning.QuickWakes {
 		t.Errorf("%d messages of a client that waits for each are delayed", delayed)
 	}
 }

@@ -2,22 +2,12 @@ package driver
 
 import (
 	"slices"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
-
-// busyRotation is how long the token takes from one visit to the next at least, while clients send one message after the
-// other here and the visit has room for more than is queued. Far below all timers of the protocol.
-const busyRotation = 150 * time.Microsecond
-
-// streamRotation bounds the time from one visit to the next while the token waits for a streaming client.
-const streamRotation = time.Millisecond
-
-// sharedPeriod is how long after another node's message the token does not wait for a stream that has queued nothing.
-const sharedPeriod = 10 * time.Millisecond
 
 // linger keeps a token that comes back early.
 //
@@ -38,7 +28,7 @@ type linger struct {
 	rhythm rhythm
 
 	earliest    clock.Instant // the release of the kept token if no client streams
-	sharedUntil clock.Instant // see sharedPeriod
+	sharedUntil clock.Instant // see tuning.SharedPeriod
 }
 
 func (d *Driver) initLinger() {
@@ -50,7 +40,7 @@ func (d *Driver) initLinger() {
 // keep takes the token at the end of frames and reports whether it did.
 func (d *Driver) keep(frames [][]byte) bool {
 	if slices.ContainsFunc(frames, isMulticast) {
-		d.linger.sharedUntil = d.now().Add(sharedPeriod)
+		d.linger.sharedUntil = d.now().Add(tuning.SharedPeriod)
 	}
 	if d.cfg.Pipelining == nil || len(frames) == 0 || d.machine.State() != srp.Operational || !d.Hungry() {
 		return false
@@ -62,7 +52,7 @@ func (d *Driver) keep(frames [][]byte) bool {
 	if d.glance(last); d.stopped { // the client that the token waits for may be one that waits for this
 		return false
 	}
-	now, until := d.now(), d.linger.visit.Add(busyRotation)
+	now, until := d.now(), d.linger.visit.Add(tuning.BusyRotation)
 	if !d.cfg.Pipelining() {
 		until = d.linger.rhythm.next(now, d.pg.Idle())
 	}
@@ -82,7 +72,7 @@ func (d *Driver) streamDeadline(now clock.Instant) clock.Instant {
 	if d.cfg.Streaming == nil || !d.cfg.Streaming() || now < d.linger.sharedUntil && d.pg.Idle() {
 		return 0
 	}
-	return d.linger.visit.Add(streamRotation)
+	return d.linger.visit.Add(tuning.StreamRotation)
 }
 
 // followStream moves the release of a kept token when a stream begins or ends. It runs after each

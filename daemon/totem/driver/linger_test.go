@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -26,16 +27,16 @@ func lingering(t *testing.T) (r *rig, token string, pipelining *bool) {
 func TestTokenLingersForPipeliningClients(t *testing.T) {
 	r, token, pipelining := lingering(t)
 	*pipelining = true
-	r.w.RunFor(busyRotation / 3)
+	r.w.RunFor(tuning.BusyRotation / 3)
 	r.handle.Receive(frames("m", token))
 	r.expect("in: step m")
-	r.w.RunFor(busyRotation / 3)
+	r.w.RunFor(tuning.BusyRotation / 3)
 	r.expect()
-	r.w.RunFor(busyRotation / 2)
+	r.w.RunFor(tuning.BusyRotation / 2)
 	r.expect("in: step " + token)
 
 	// It has taken that long by itself.
-	r.w.RunFor(busyRotation)
+	r.w.RunFor(tuning.BusyRotation)
 	r.handle.Receive(frames(token))
 	r.expect("in: step " + token)
 
@@ -106,7 +107,7 @@ func TestTokenWaitsForAClientInRhythm(t *testing.T) {
 	}
 	inRhythm := func() {
 		t.Helper()
-		for range steps + 1 {
+		for range tuning.RhythmSteps + 1 {
 			send()
 			visit()
 			r.w.RunFor(pause)
@@ -136,7 +137,7 @@ func TestTokenWaitsForAClientInRhythm(t *testing.T) {
 
 	// A client that thinks for longer is not waited for.
 	inRhythm()
-	r.w.RunFor(3 * patience)
+	r.w.RunFor(3 * tuning.BusyRotation)
 	visit()
 	send()
 	visit()
@@ -148,12 +149,12 @@ func TestRhythmOfSafeMessages(t *testing.T) {
 	const turn = 60 * time.Microsecond
 	var r rhythm
 	now := clock.Instant(time.Second)
-	for range steps + 1 {
+	for range tuning.RhythmSteps + 1 {
 		r.queued(now)
 		r.visit(now, false)
 		now = now.Add(500 * time.Microsecond) // a slow ring
 		r.answered(now)
-		if r.steps < steps && r.next(now, true) != 0 {
+		if r.steps < tuning.RhythmSteps && r.next(now, true) != 0 {
 			t.Errorf("the token waits after %d messages", r.steps)
 		}
 		now = now.Add(turn)
@@ -172,13 +173,13 @@ func TestTokenWaitsWhileAClientStreams(t *testing.T) {
 	streaming := true
 	r.d.cfg.Streaming = func() bool { return streaming }
 	r.handle.Receive(frames(token))
-	r.w.RunFor(streamRotation - time.Microsecond)
+	r.w.RunFor(tuning.StreamRotation - time.Microsecond)
 	r.expect()
 	r.w.RunFor(2 * time.Microsecond)
 	r.expect("in: step " + token)
 
 	r.handle.Receive(frames(token))
-	r.w.RunFor(2 * busyRotation)
+	r.w.RunFor(2 * tuning.BusyRotation)
 	r.expect()
 	r.d.cfg.Loop.Next(func() { streaming = false })
 	r.w.RunFor(time.Microsecond)
@@ -194,7 +195,7 @@ func TestPausedStreamDoesNotDelayOtherSenders(t *testing.T) {
 	r.handle.Receive(frames(token))
 	r.expect("in: step "+message, "in: step "+token)
 
-	r.w.RunFor(sharedPeriod)
+	r.w.RunFor(tuning.SharedPeriod)
 	r.handle.Receive(frames(token))
 	r.expect("in: step " + token)
 	r.handle.Receive(frames(token))

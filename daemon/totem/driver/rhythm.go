@@ -4,13 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-)
-
-const (
-	// patience is how long the token waits at most for a message that is due.
-	patience = 150 * time.Microsecond
-	// steps is how many messages in a row have to come in time before the token waits for one.
-	steps = 8
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // rhythm is that of a client that sends a message, waits until it comes back, and then sends the next one. When that comes, the token has
@@ -24,9 +18,9 @@ type rhythm struct {
 
 // next is until when a token that comes now should wait; 0 is not at all.
 func (r *rhythm) next(now clock.Instant, idle bool) clock.Instant {
-	if idle && r.sent != 0 && r.steps >= steps {
-		until := min(r.sent.Add(r.pause+r.pause/2), now.Add(patience))
-		if until > now && r.sent.Add(r.pause).Sub(now) <= patience {
+	if idle && r.sent != 0 && r.steps >= tuning.RhythmSteps {
+		until := min(r.sent.Add(r.pause+r.pause/2), now.Add(tuning.BusyRotation))
+		if until > now && r.sent.Add(r.pause).Sub(now) <= tuning.BusyRotation {
 			r.waiting = true
 			return until
 		}
@@ -59,7 +53,7 @@ func (r *rhythm) queued(now clock.Instant) bool {
 		pause := now.Sub(r.sent)
 		r.sent = 0
 		switch {
-		case pause > 2*patience:
+		case pause > 2*tuning.BusyRotation:
 			r.steps = 0
 		case r.steps == 0:
 			r.pause, r.steps = pause, 1

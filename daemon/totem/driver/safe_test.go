@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
@@ -63,7 +64,7 @@ func TestLingeringTokenTellsWhatIsSafe(t *testing.T) {
 	r.m.onGlance = func() { r.m.safe = seq.New(5) }
 	safe := false
 	r.d.AwaitSafe(func() { safe = true })
-	r.w.RunFor(busyRotation / 3)
+	r.w.RunFor(tuning.BusyRotation / 3)
 	r.handle.Receive(frames(token))
 	r.expect()
 	if !safe {

@@ -4,6 +4,9 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // path carries the bursts of a node whose token goes first.
@@ -19,7 +22,7 @@ func (p *path) rotate(visits int, extra time.Duration) (rotation time.Duration) 
 	for range visits {
 		rotation = p.base + extra + time.Duration(p.sentBefore+p.others)*time.Millisecond/time.Duration(p.rate)
 		p.received = p.others
-		p.visit(&Config{}, rotation, p.base, 1)
+		p.visit(&Config{NetMTU: 65446}, rotation, &pathmon.Rotation{Min: p.base}, 1, false)
 		p.sent = min(p.left(), 4<<20)
 	}
 	return rotation
@@ -44,9 +47,10 @@ func TestBudget(t *testing.T) {
 	t.Run("ignores single stalls", func(t *testing.T) {
 		p := path{base: ms / 4, rate: 1_000_000}
 		p.rotate(50, 0)
+		steady := p.sent
 		for range 10 {
 			p.rotate(1, time.Second)
-			if p.rotate(2, 0); p.sent < 4<<20 {
+			if p.rotate(2, 0); p.sent < max(steady, 1<<20) {
 				t.Fatalf("a visit sends %d bytes", p.sent)
 			}
 		}
@@ -84,7 +88,7 @@ func TestBudget(t *testing.T) {
 				p.rotate(1, time.Duration(r.Int64N(int64(jitter))))
 				sum += p.sent
 			}
-			if sum/visits < 10*leastBudget {
+			if sum/visits < 10*tuning.LeastBurst {
 				t.Errorf("with a jitter of %v, a visit sends %d bytes", jitter, sum/visits)
 			}
 			if got := p.rotate(visits, 0); got > 7*ms {

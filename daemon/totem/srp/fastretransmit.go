@@ -3,28 +3,25 @@ package srp
 import (
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // These retransmissions follow the measured rotation time. A needless one costs only a datagram, because it does not make the
 // transport suspect its links. They are off beside a C node, which counts a duplicate token as an idle rotation.
 
-const (
-	// jitter is the delay that scheduling and reordering may add to a frame.
-	jitter = 2 * time.Millisecond
-	// defaultMissCount is upstream's miss_count_const.
-	defaultMissCount = 5
-)
+// defaultMissCount is upstream's miss_count_const.
+const defaultMissCount = 5
 
 // fastInterval returns the wait for the next fast retransmission of the token, or 0 once the regular ones take over.
 // Those of a slow ring are too far apart for that: they can miss the time for which a flapping link works.
 func (f *flowState) fastInterval(first bool) time.Duration {
-	if f.fast = min(2*f.fast, leastOverdue); first {
-		rotation := f.pace.base() // the mean includes the time lost to retransmissions
+	if f.fast = min(2*f.fast, tuning.QueueDelay); first {
+		rotation := f.window.rotation.Min // the mean includes the time lost to retransmissions
 		if f.loaded {
-			rotation = max(rotation, f.pace.took)
+			rotation = max(rotation, f.window.rotation.Smoothed)
 		}
-		f.fast = rotation + rotation/2 + jitter
+		f.fast = rotation + rotation/2 + tuning.Jitter
 	}
 	if f.fast >= f.tokenOverdue(Operational) {
 		return 0
@@ -58,14 +55,14 @@ func (m *Machine) fastRetransmit() {
 // missVisits is the number of visits at which a message must be missing before it is requested, since the token may have
 // overtaken it. One that a majority has confirmed is certainly lost.
 func (f *flowState) missVisits(c *Config, tokenFirst, confirmed bool) uint32 {
-	visits, rotation := uint32(c.MissCountConst), f.pace.base()
+	visits, rotation := uint32(c.MissCountConst), f.window.rotation.Min
 	switch {
 	case !tokenFirst:
 		return visits
 	case visits == defaultMissCount && confirmed:
 		return 1
 	case visits == defaultMissCount && !f.loaded && rotation > 0:
-		return min(visits, 2+uint32(jitter/rotation))
+		return min(visits, 2+uint32(tuning.Jitter/rotation))
 	}
 	return max(visits, missing)
 }

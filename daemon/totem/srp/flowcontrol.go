@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -11,10 +12,9 @@ import (
 // flowState limits what a token visit sends: section 8 of the paper, with windows that adapt. It is reset for each ring.
 type flowState struct {
 	flow      flowControl   `handover:"flow"`
-	pace      pace          `handover:"pace"`
+	window    window        `handover:"pace"`
 	first     tokenFirst    `handover:"first"`
 	lastVisit clock.Instant `handover:"lastVisit"` // of the token on this ring
-	budget    budget        `handover:"-"`
 	milestone milestone     `handover:"-"`
 	outage    outage        `handover:"-"`
 	wasIdle   bool          `handover:"-"` // at that visit, so the token may have been held since
@@ -25,44 +25,41 @@ type flowState struct {
 // restart forgets the last ring.
 func (f *flowState) restart() { *f = flowState{outage: outageEnding} }
 
-func (f *flowState) unloadedRotation() time.Duration { return f.pace.base() }
+func (f *flowState) unloadedRotation() time.Duration { return f.window.rotation.Min }
 
 // forgetRotation excludes the current rotation from the measurements.
 func (f *flowState) forgetRotation() { f.lastVisit = 0 }
 
 // received takes a new message, and duplicate one that was retransmitted for another node.
-func (f *flowState) received(from totem.NodeID, bytes int) {
-	f.pace.heard(from)
-	f.budget.received += bytes
-}
-func (f *flowState) duplicate() { f.pace.again++ }
+func (f *flowState) received(from totem.NodeID, bytes int) { f.window.received(from, bytes) }
+func (f *flowState) duplicate()                            { f.window.duplicates++ }
 
 // windows returns how many messages may be sent in one visit and in one rotation.
-func (f *flowState) windows(c *Config) (visit, window uint32) { return f.pace.windows(c) }
+func (f *flowState) windows(c *Config) (visit, window uint32) { return f.window.frames(c) }
 
 // beginVisit adapts the windows to the last rotation. It returns how many messages this visit may send, and the window of a
 // rotation. idle is set if the token may be held before the next visit.
 func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle bool, members int, backlog uint32) (allowed, window uint32) {
-	rotation := f.sinceToken(now)
-	if f.wasIdle {
-		// Nobody waits for short rotations, and a small window would spread retransmissions over many holds.
-		rotation, f.pace.quick = 0, 0
+	var rotation time.Duration
+	if f.lastVisit != 0 && !f.wasIdle {
+		rotation = now.Sub(f.lastVisit)
 	}
 	f.outage.rotated(rotation, t)
-	if c.Adapt && c.NetMTU > usualFrame {
+	if w := &f.window; c.Adapt {
 		if len(t.RTR) > 0 {
-			f.budget.retransmitting()
+			w.budget.retransmitting()
 		}
-		f.budget.visit(c, rotation, f.pace.base(), int(f.pace.senders))
-	} else {
-		f.budget = budget{} // the windows are small enough in bytes
+		if f.wasIdle {
+			w.quick = 0 // nobody waits for short rotations
+		}
+		if rotation > 0 {
+			// One frame per member does not explain a slow rotation.
+			light := t.FCC <= uint32(members) && len(t.RTR) == 0 && w.budget.light()
+			w.rotation.Visited(f.lastVisit, now, t.FCC == 0 || light && rotation > tuning.QueueTarget)
+		}
+		w.visit(c, t, rotation, backlog, &f.flow)
 	}
-	if c.Adapt && rotation > 0 {
-		light := t.FCC <= uint32(members) && len(t.RTR) == 0 && f.budget.light()
-		f.pace.age(rotation, t.FCC == 0 || light && rotation >= slowRotation)
-	}
-	f.wasIdle, f.loaded = idle, t.Backlog > 2*uint32(members)
-	f.pace.visit(c, t, rotation, backlog, &f.flow)
+	f.lastVisit, f.wasIdle, f.loaded = now, idle, t.Backlog > 2*uint32(members)
 	visit, window := f.windows(c)
 	allowed = f.flow.allowed(c, t, visit, window, members, backlog)
 	if allowed > 1 && c.buggify("one message per visit") {
@@ -74,30 +71,25 @@ func (f *flowState) beginVisit(c *Config, now clock.Instant, t *wire.Token, idle
 // endVisit enters the messages of this visit, retransmissions included, in the token.
 func (f *flowState) endVisit(t *wire.Token, sent uint32) {
 	f.flow.update(t, sent)
-	if f.budget.spent() {
-		f.pace.limit = LimitRotation
+	if f.window.budget.spent() {
+		f.window.limit = LimitRotation
 	}
 }
 
 // spendable returns the bytes that this visit may still send, and whether they are worth a frame.
-func (f *flowState) spendable() (bytes int, ok bool) { return f.budget.left(), !f.budget.spent() }
+func (f *flowState) spendable() (bytes int, ok bool) {
+	return f.window.budget.left(), !f.window.budget.spent()
+}
 
 // spend charges a new message to the budget of this visit.
-func (f *flowState) spend(bytes int) { f.budget.sent += bytes }
-
-// leastOverdue allows for the stalls of some milliseconds that processes have on every busy machine.
-const leastOverdue = 50 * time.Millisecond
+func (f *flowState) spend(bytes int) { f.window.budget.sent += bytes }
 
 // tokenOverdue is the time of some rotations.
 func (f *flowState) tokenOverdue(state State) time.Duration {
-	const (
-		rotations  = 8
-		unmeasured = 500 * time.Millisecond
-	)
-	if state != Operational || f.pace.took == 0 {
-		return unmeasured
+	if state != Operational || f.window.rotation.Smoothed == 0 {
+		return tuning.Outage
 	}
-	return max(rotations*f.pace.took, leastOverdue)
+	return max(time.Duration(tuning.OverdueRotations)*f.window.rotation.Smoothed, tuning.QueueDelay)
 }
 
 // retransmitInterval is the wait for the next token. A lost one stops the whole ring, so the configured time applies only
@@ -110,7 +102,7 @@ func (f *flowState) retransmitInterval(c *Config, state State, idle bool) time.D
 }
 
 func (f *flowState) check(self totem.NodeID, members nodeSet, assert assertion) {
-	assert(f.pace.grown <= maxPace, "the windows have outgrown their limit")
+	assert(f.window.scale <= maxScale, "the windows have outgrown their limit")
 	assert(f.flow.trc < queueSize, "one visit has sent more than a queue holds")
 	assert(!f.first.able.has(self) && members.hasAll(f.first.able), "a token-first announcement is not from another member")
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
@@ -26,13 +27,9 @@ func (m *Machine) cancelHold() {
 	}
 }
 
-// cancelRetry is the least interval at which a node that waits for the token repeats TOKEN_HOLD_CANCEL. The frame may have
-// been lost, or the node may not know of the hold.
-const cancelRetry = 200 * time.Millisecond
-
 // postponeCancel adds jitter, so that one node's repetition suppresses those of the others.
 func (m *Machine) postponeCancel() {
-	m.start(timerCancel, max(cancelRetry, m.flow.tokenOverdue(m.members.state))+time.Duration(m.rnd.Int63n(int64(cancelRetry/2))))
+	m.start(timerCancel, max(tuning.CancelRetry, m.flow.tokenOverdue(m.members.state))+time.Duration(m.rnd.Int63n(int64(tuning.CancelRetry/2))))
 }
 
 // endCancel is called for each token.
@@ -53,7 +50,7 @@ func (m *Machine) sendHoldCancel(again bool) {
 	m.stats.TokenHoldCancelRx++
 	m.holdCancelled()
 	if m.cfg.Adapt {
-		m.start(timerCancel, max(cancelRetry, m.flow.tokenOverdue(m.members.state)))
+		m.start(timerCancel, max(tuning.CancelRetry, m.flow.tokenOverdue(m.members.state)))
 	}
 }
 

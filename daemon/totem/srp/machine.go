@@ -246,7 +246,7 @@ func (m *Machine) Stats(now clock.Instant) Stats {
 	m.visits.fill(&s, now)
 	s.Shortcuts = m.shortcutStats()
 	s.Visit, s.Window = m.flow.windows(&m.cfg)
-	s.Limited, s.TokenFirst = m.flow.pace.limit, m.flow.tokenGoesFirst(m.members.state, m.members.memb)
+	s.Limited, s.TokenFirst = m.flow.window.limit, m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	return s
 }
 

@@ -8,11 +8,9 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// milestoneBytes bounds the part of the send queue that a milestone covers, so that a busy client is no stall.
-const milestoneBytes = 128 << 10
-
 // milestone defines progress: this node has delivered what was waiting at the last one, and no member is stuck. A ring on
-// which tokens and single frames still trickle through can be stalled for its clients.
+// which tokens and single frames still trickle through can be stalled for its clients. A milestone covers only a part of a long
+// send queue, so that a busy client is no stall.
 type milestone struct {
 	set bool
 	// unsent frames of this node have yet to get their numbers. last is the highest number so far.
@@ -73,7 +71,7 @@ func (o *outage) rotated(took time.Duration, t *wire.Token) {
 	switch {
 	case took >= tuning.Outage:
 		*o = outageEnding
-	case took >= leastOverdue:
+	case took >= tuning.QueueDelay:
 		*o = noOutage
 	case took > 0 && (*o == outageEnding || drained):
 		*o = outageEnded
@@ -86,7 +84,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 	if ended {
 		f.milestone.followOutage(t.Seq)
 	}
-	if !f.milestone.reached(t, delivered, sent, min(backlog, uint32(milestoneBytes/max(c.NetMTU, 1)))) {
+	if !f.milestone.reached(t, delivered, sent, min(backlog, uint32(tuning.HeavyBurst/max(c.NetMTU, 1)))) {
 		return false, false
 	}
 	if ended {

@@ -18,7 +18,7 @@ var parts = [][]string{
 	{"ordering", "sortQueue", "item", "safety"},
 	{"membership"},
 	{"recoveryState", "recoverySource"},
-	{"flowState", "flowControl", "pace", "drift", "tokenFirst", "milestone"},
+	{"flowState", "flowControl", "window", "budget", "tokenFirst", "milestone"},
 	{"sliceState", "partialFrame"},
 	{"backoff"},
 	{"capability"}, {"forecast"}, {"bufferPool"}, {"tokenStats"}, {"warnings"}, {"retransmitLog"},
@@ -182,7 +182,7 @@ func TestPartsOwnTheirState(t *testing.T) {
 func TestOwnershipViolationsAreFound(t *testing.T) {
 	lines := []string{
 		"func (m *Machine) _() { m.order.aru = m.order.high }",
-		"func (m *Machine) _() { m.flow.pace.again++ }",
+		"func (m *Machine) _() { m.flow.window.duplicates++ }",
 		"func (m *Machine) _() { _ = &m.recovery.commit }",
 		"func (m *Machine) _() { m.members.ring.Seq += 4 }",
 		"func (m *Machine) _() { m.members.proc[0] = 1 }",

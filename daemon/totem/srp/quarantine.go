@@ -5,6 +5,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -96,7 +97,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if h.Flags.Has(wire.HealthIsolated) {
 		m.withdrawn(from)
 	}
-	if from == m.members.target && h.Stall > 0 && m.now.Sub(m.order.tokenAt) > cancelRetry && m.timers.running(timerRetransmit) {
+	if from == m.members.target && h.Stall > 0 && m.now.Sub(m.order.tokenAt) > tuning.CancelRetry && m.timers.running(timerRetransmit) {
 		m.resendToken() // the path works now, perhaps only briefly
 	}
 	if !h.Flags.Has(wire.HealthReply) {

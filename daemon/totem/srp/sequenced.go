@@ -1,8 +1,8 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
-	"github.com/corosync-go/corosync/daemon/totem/internal/sequencer"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -31,9 +31,9 @@ func (c *Config) betweenVisits() uint32 { return uint32(c.MaxMessages) - 1 }
 // numbersWanted is how many frames this node has and may send before the next visit.
 func (m *Machine) numbersWanted() uint32 {
 	frames, bytes := m.short.sender.Used()
-	most, mostBytes := uint32(maxGrant), sequencer.HeavyBytes
+	most, mostBytes := uint32(maxGrant), tuning.HeavyBurst
 	if m.cfg.congestion().Paced() {
-		most, mostBytes = 1, burst
+		most, mostBytes = 1, tuning.TokenFirstBurst
 	}
 	if m.waitingTransAck || !m.hasMessages() || frames >= m.cfg.betweenVisits() || bytes >= mostBytes {
 		return 0

@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -18,17 +19,12 @@ type tokenFirst struct {
 	visits int     `handover:"visits"` // of the token on this ring
 }
 
-const (
-	// burst is how many bytes of messages the token does not wait for. A receiver takes fewer together with the token, and
-	// would have to wake up twice.
-	burst = 33000
-	// missing is the least number of rotations after which a message is asked for where the token goes first.
-	missing = 3
-)
+// missing is the least number of rotations after which a message is asked for where the token goes first.
+const missing = 3
 
 // isBurst says whether the token should not wait for what may be sent of the backlog, whose last frame may be small.
 func (c *Config) isBurst(allowed, backlog uint32) bool {
-	return min(int(allowed), int(backlog)-1)*c.NetMTU >= burst
+	return min(int(allowed), int(backlog)-1)*c.NetMTU >= tuning.TokenFirstBurst
 }
 
 // tokenGoesFirst says whether all members take a token before its messages.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -64,7 +65,7 @@ func TestTokenFirst(t *testing.T) {
 					first++
 				}
 			}
-			for range burst / testMTU {
+			for range tuning.TokenFirstBurst / testMTU {
 				w.node(1).send(100)
 			}
 			w.runFor(100 * time.Millisecond)

@@ -4,23 +4,14 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 )
 
-const (
-	// minBurst is the size in bytes below which the outcome of a burst says nothing about queues.
-	minBurst = 8000
-	// pacedRotation is how long the paced bursts of all members should take together. It is below the shortest adaptive
-	// token retransmit timeout.
-	pacedRotation = 32 * time.Millisecond
-	// Pacing on all members together may delay the token by 1/timeoutShare of its timeout, and on one by longestDelay.
-	timeoutShare = 4
-	longestDelay = 250 * time.Millisecond
-	// pacingLogInterval is the least time between two reports that pacing has begun.
-	pacingLogInterval = time.Minute
-)
+// pacingLogInterval is the least time between two reports that pacing has begun.
+const pacingLogInterval = time.Minute
 
 // Controller implements srp.Congestion and driver.Egress. Its methods are called on the owner loop.
 type Controller struct {
@@ -63,7 +54,7 @@ func (c *Controller) Visit(acked seq.Num, members int, timeout time.Duration) {
 		c.pacer.rate = c.rate.rate()
 	}
 	c.members = max(members, 1)
-	c.pacer.maxDelay = min(timeout/time.Duration(timeoutShare*c.members), longestDelay)
+	c.pacer.maxDelay = min(timeout/time.Duration(tuning.PacingShare*c.members), tuning.Outage/2)
 	for b, ok := c.tracker.acknowledged(acked); ok; b, ok = c.tracker.acknowledged(acked) {
 		c.outcome(&b, false)
 	}
@@ -89,7 +80,7 @@ func (c *Controller) Paced() bool { return c.pacer.rate > 0 }
 // Full reports whether the current burst has used up its time. An empty burst is never full.
 func (c *Controller) Full() bool {
 	return c.Paced() &&
-		c.pacer.duration(c.burst.payload*(c.members-1)) > min(pacedRotation/time.Duration(c.members), c.pacer.maxDelay/2)
+		c.pacer.duration(c.burst.payload*(c.members-1)) > min(tuning.PacedRotation/time.Duration(c.members), c.pacer.maxDelay/2)
 }
 
 // EndBurst notes that the transport has sent the current burst, if there is one. It reports whether the token should
@@ -97,13 +88,13 @@ func (c *Controller) Full() bool {
 func (c *Controller) EndBurst() (hurry bool) {
 	b := c.burst
 	b.step, b.segmented = c.rate.step, b.segmentable && c.maySegment()
-	// The lowest rates allow no burst of minBurst, and must still end.
-	b.sample = b.bytes >= minBurst || c.Full()
+	// The lowest rates allow no burst of tuning.SampleBurst, and must still end.
+	b.sample = b.bytes >= tuning.SampleBurst || c.Full()
 	c.burst = burst{}
 	if b.segmentable || b.sample {
 		c.tracker.add(b)
 	}
-	return b.retransmits && b.bytes >= minBurst && c.rate.searching()
+	return b.retransmits && b.bytes >= tuning.SampleBurst && c.rate.searching()
 }
 
 // Bypass makes datagrams leave at once, ahead of those that pacing holds back, until it is turned off.
@@ -134,7 +125,7 @@ func (c *Controller) updateOffload(now clock.Instant, b *burst, lost bool) {
 	switch off := c.offload.state == offloadOff; {
 	case off && !wasOff:
 		c.log.Warningf("Disabling UDP segmentation offload for %d minutes: segmented sends are lost while single datagrams arrive. "+
-			"Check the network driver, or set totem.udp_segmentation to off.", offloadRetry/time.Minute)
+			"Check the network driver, or set totem.udp_segmentation to off.", tuning.OffloadRetry/time.Minute)
 	case wasOff && !off:
 		c.log.Infof("Enabling UDP segmentation offload again.")
 	}
@@ -154,7 +145,7 @@ func (c *Controller) updateRate(now clock.Instant, b *burst, lost bool) {
 	switch {
 	case c.rate.step != step:
 		c.log.Debugf("Pacing rate is now %d Mbit/s (0 is unlimited).", rates[c.rate.step])
-	case c.rate.delivered < probeBursts: // the rate has not settled
+	case c.rate.delivered < tuning.RateProof: // the rate has not settled
 	case c.Paced() && !c.pacingLogged && now >= c.quietUntil:
 		c.pacingLogged, c.quietUntil = true, now.Add(pacingLogInterval)
 		c.log.Noticef("Pacing transmissions at %d Mbit/s: faster bursts are lost. A transmit queue or switch buffer may be too short.",

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
@@ -46,7 +47,7 @@ func TestDriverDropsSegmentedSends(t *testing.T) {
 				if n := r.countSegmented(load{1, 10, large, 1}); n != 0 {
 					t.Errorf("%d segmented sends after the warning", n)
 				}
-				r.world.RunFor(offloadRetry)
+				r.world.RunFor(tuning.OffloadRetry)
 				if r.countSegmented(load{1, 10, large, 1}) == 0 {
 					t.Error("segmentation is not tried again")
 				}
@@ -115,7 +116,7 @@ func TestPacingEndsWithItsCause(t *testing.T) {
 	m := r.members[0]
 	r.run(load{1, 20, large, 1}, 2*time.Second)
 	m.host.SetBottlenecks(simnet.Bottleneck{}, simnet.Bottleneck{})
-	r.world.RunFor(maxHold)
+	r.world.RunFor(tuning.LongestHoldDown)
 	if r.countSegmented(load{1, 100, large, 1}) == 0 {
 		t.Error("segmentation has not resumed")
 	}
@@ -141,7 +142,7 @@ func TestRandomLoss(t *testing.T) {
 					t.Errorf("took %v, without the controller %v", took, baseline)
 				}
 				r.net.SetConditions(lan)
-				r.world.RunFor(maxHold)
+				r.world.RunFor(tuning.LongestHoldDown)
 				m := r.members[0]
 				if r.countSegmented(load{1, 100, large, 1}) == 0 || m.egress.Paced() || m.logged(disabledLine) != 0 {
 					t.Errorf("the fast path is off:\n%s", &m.log)

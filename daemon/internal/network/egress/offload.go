@@ -1,24 +1,19 @@
 package egress
 
 import (
-	"time"
-
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
+// A lost burst adds lossWeight to the score and a delivered one subtracts 1. Three losses in a row reach scoreLimit,
+// and so does any loss rate above a quarter: some drivers drop only certain shapes of segmented sends.
 const (
-	// A lost burst adds lossWeight to the score and a delivered one subtracts 1. Three losses in a row reach scoreLimit,
-	// and so does any loss rate above a quarter: some drivers drop only certain shapes of segmented sends.
 	lossWeight = 3
 	scoreLimit = 3 * lossWeight
-
-	trialBursts   = 12 // unsegmented bursts that must all arrive for a trial to count against segmentation
-	trialsNeeded  = 3  // an outage that happens to end during a trial must not disable segmentation
-	healthyBursts = 32 // segmented bursts that, delivered in a row, cancel earlier trials
-
-	trialBackoff = 2 * time.Second  // between trials on a network that also loses unsegmented bursts
-	offloadRetry = 10 * time.Minute // until disabled segmentation is tried again
 )
+
+// healthyBursts is the number of segmented bursts that, delivered in a row, cancel earlier trials.
+func healthyBursts() int { return tuning.OffloadTrials * tuning.OffloadTrial }
 
 type offloadState uint8
 
@@ -46,20 +41,20 @@ func (o *offload) observe(now clock.Instant, segmented, lost bool) {
 	if lost {
 		o.score, o.delivered = min(o.score+lossWeight, scoreLimit), 0
 	} else {
-		o.score, o.delivered = max(o.score-1, 0), min(o.delivered+1, healthyBursts)
+		o.score, o.delivered = max(o.score-1, 0), min(o.delivered+1, healthyBursts())
 	}
 	switch {
-	case o.state == offloadOn && o.delivered == healthyBursts:
+	case o.state == offloadOn && o.delivered == healthyBursts():
 		o.trials = 0
 	case o.state == offloadOn && o.score == scoreLimit && now >= o.until:
 		*o = offload{state: offloadTrial, trials: o.trials}
 	case o.state == offloadTrial && lost, o.state == offloadOff && o.score == scoreLimit:
-		*o = offload{until: now.Add(trialBackoff)} // segmentation is not the cause
-	case o.state == offloadTrial && o.delivered == trialBursts:
-		if *o = (offload{trials: o.trials + 1}); o.trials == trialsNeeded {
-			*o = offload{state: offloadOff, until: now.Add(offloadRetry)}
+		*o = offload{until: now.Add(tuning.OffloadPause)} // segmentation is not the cause
+	case o.state == offloadTrial && o.delivered == tuning.OffloadTrial:
+		if *o = (offload{trials: o.trials + 1}); o.trials == tuning.OffloadTrials {
+			*o = offload{state: offloadOff, until: now.Add(tuning.OffloadRetry)}
 		}
 	case o.state == offloadOff && now >= o.until:
-		*o = offload{trials: trialsNeeded - 1}
+		*o = offload{trials: tuning.OffloadTrials - 1}
 	}
 }

@@ -4,13 +4,11 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/net"
 )
 
 const (
-	// The token bucket holds bucketTime at the current rate, but at most bucketBytes: that much may leave back to back.
-	bucketTime  = time.Millisecond
-	bucketBytes = 16000
 	// headerBytes is what Ethernet, IPv6 and UDP add to a datagram on the wire.
 	headerBytes = 38 + 40 + 8
 	// maxQueued bounds the queue, in datagrams. Beyond it the oldest leave early.
@@ -83,7 +81,7 @@ func (p *pacer) duration(bytes int) time.Duration {
 
 // drain sends what is due, and sets the alarm for the rest.
 func (p *pacer) drain() {
-	now, depth := p.turns.Now(), min(bucketTime, p.duration(bucketBytes))
+	now, depth := p.turns.Now(), min(tuning.Granularity, p.duration(2*tuning.SampleBurst))
 	p.idleAt = max(p.idleAt, now)
 	n := 0
 	for ; n < p.count; n++ {

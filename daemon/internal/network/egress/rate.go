@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // megabit is 1 Mbit/s in bytes per second.
@@ -11,14 +13,6 @@ const megabit = 1_000_000 / 8
 
 // rates are the steps of pacing in Mbit/s; the first is no pacing. There is a step just below each common link speed.
 var rates = [...]int{0, 2000, 900, 400, 200, 90, 40, 20, 9, 4}
-
-const (
-	minRun, maxRun = 3, 96       // bounds of the run of lost bursts that lowers the rate
-	noiseMemory    = time.Minute // how long a raised threshold outlasts the random loss that caused it
-
-	minHold, maxHold = time.Second, 32 * time.Second // bounds of the time from lowering the rate to probing a higher one
-	probeBursts      = 8                             // delivered bursts that a step up requires
-)
 
 // rateControl chooses the pacing rate. The zero value does not pace.
 //
@@ -29,7 +23,7 @@ type rateControl struct {
 	step int // index into rates
 
 	run       int // lost bursts at this step since one of their size was delivered
-	delivered int // bursts at this step, up to probeBursts
+	delivered int // bursts at this step, up to tuning.RateProof
 
 	lostBytes [len(rates)]int // by step: the mean burst size of the latest run
 
@@ -45,7 +39,7 @@ type rateControl struct {
 // rate returns bytes per second, or 0 for no pacing.
 func (r *rateControl) rate() int { return rates[r.step] * megabit }
 
-func (r *rateControl) threshold() int { return max(r.noise, minRun) }
+func (r *rateControl) threshold() int { return max(r.noise, tuning.StandingBursts) }
 
 // searching reports whether further retransmissions may lead to a rate that works. It turns false if no rate does.
 func (r *rateControl) searching() bool {
@@ -54,7 +48,7 @@ func (r *rateControl) searching() bool {
 
 // lost takes a lost burst that was sent at the current rate.
 func (r *rateControl) lost(now clock.Instant, bytes int) {
-	if now.Sub(r.noiseAt) > noiseMemory {
+	if now.Sub(r.noiseAt) > 2*tuning.LongestHoldDown {
 		r.noise, r.exhausted = 0, false
 	}
 	r.run++
@@ -62,14 +56,13 @@ func (r *rateControl) lost(now clock.Instant, bytes int) {
 	switch {
 	case r.run < r.threshold():
 	case r.step == len(rates)-1:
-		exhausted := r.noise == maxRun
+		exhausted := r.noise == tuning.LongestRun
 		r.restart(now, 2*r.threshold()) // no rate helps
 		r.exhausted = exhausted
 	default:
-		if r.probing {
-			r.hold *= 2
+		if r.probing || r.hold == 0 {
+			r.hold = pathmon.HoldDown().Next(max(r.hold, tuning.FirstHoldDown))
 		}
-		r.hold = min(max(r.hold, minHold), maxHold)
 		r.probeAt = now.Add(r.hold)
 		r.move(+1)
 	}
@@ -78,7 +71,7 @@ func (r *rateControl) lost(now clock.Instant, bytes int) {
 // arrived takes a delivered burst that was sent at the current rate.
 func (r *rateControl) arrived(now clock.Instant, bytes int) {
 	if r.run > 0 && r.refutes(r.step, bytes) {
-		needed := min(2*r.run+1, maxRun)
+		needed := min(2*r.run+1, tuning.LongestRun)
 		r.run, r.exhausted = 0, false
 		if 3*needed >= r.noise {
 			r.noiseAt = now
@@ -88,8 +81,8 @@ func (r *rateControl) arrived(now clock.Instant, bytes int) {
 			return
 		}
 	}
-	r.delivered = min(r.delivered+1, probeBursts)
-	if r.delivered < probeBursts || now < r.probeAt {
+	r.delivered = min(r.delivered+1, tuning.RateProof)
+	if r.delivered < tuning.RateProof || now < r.probeAt {
 		return
 	}
 	if r.probing {
@@ -110,7 +103,7 @@ func (r *rateControl) arrivedLate(now clock.Instant, step, bytes int) {
 
 // refuted takes evidence that the current run of lost bursts is random.
 func (r *rateControl) refuted(now clock.Instant) {
-	r.run, r.noise, r.noiseAt = 0, min(r.threshold()+minRun, maxRun), now
+	r.run, r.noise, r.noiseAt = 0, min(r.threshold()+tuning.StandingBursts, tuning.LongestRun), now
 }
 
 // receiverLeft ends a search that has found no rate, because the losses may have been on the path to that receiver.
@@ -131,5 +124,5 @@ func (r *rateControl) move(steps int) {
 
 // restart ends pacing and raises the threshold.
 func (r *rateControl) restart(now clock.Instant, threshold int) {
-	*r = rateControl{noise: min(threshold, maxRun), noiseAt: now}
+	*r = rateControl{noise: min(threshold, tuning.LongestRun), noiseAt: now}
 }

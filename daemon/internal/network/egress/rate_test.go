@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 const epoch = clock.Instant(time.Hour)
@@ -16,13 +17,13 @@ func TestRateSettlesAndProbesRarely(t *testing.T) {
 		if r.rate() == 0 || r.rate() > 100*megabit {
 			lost++
 			r.lost(now, large)
-			r.arrived(now, minBurst) // small bursts fit the queue and prove nothing
+			r.arrived(now, tuning.SampleBurst) // small bursts fit the queue and prove nothing
 		} else {
 			r.arrived(now, large)
 		}
 	}
 	// Five steps down, and probes after 1, 2, 4, 8, 16, 32 and 32 seconds.
-	if r.rate() != 90*megabit || lost != (5+7)*minRun {
+	if r.rate() != 90*megabit || lost != (5+7)*tuning.StandingBursts {
 		t.Errorf("%d Mbit/s after %d lost bursts", r.rate()/megabit, lost)
 	}
 }
@@ -33,17 +34,17 @@ func TestRateDiscountsRunsOfChance(t *testing.T) {
 		"a faster burst arrived": func(r *rateControl) { r.arrivedLate(epoch, 0, large) },
 	} {
 		var r rateControl
-		for range minRun + 2 {
+		for range tuning.StandingBursts + 2 {
 			r.lost(epoch, large)
 		}
 		refute(&r)
-		for range minRun {
+		for range tuning.StandingBursts {
 			r.lost(epoch, large)
 		}
 		if r.rate() != 0 {
 			t.Errorf("%s: still paced", name)
 		}
-		if r.lost(epoch.Add(2*noiseMemory), large); r.rate() == 0 {
+		if r.lost(epoch.Add(2*2*tuning.LongestHoldDown), large); r.rate() == 0 {
 			t.Errorf("%s: the raised threshold does not expire", name)
 		}
 	}

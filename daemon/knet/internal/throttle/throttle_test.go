@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
 // The window settles where a round queues for about the target delay.
@@ -18,13 +19,13 @@ func TestWindowFollowsTheLink(t *testing.T) {
 			for ; w.Open(); queued += 1000 * perByte {
 				w.Sent(1000)
 			}
-			w.Probe(now, roundTrip)
+			w.Probe(now, roundTrip, 2*roundTrip)
 			now = now.Add(roundTrip + queued)
 			if w.Reply(now, (w.Round()+1)%Rounds, true); w.Open() {
 				t.Fatal("the reply of another round opens the window")
 			}
 			w.Reply(now, w.Round(), true)
-			if round > 50 && (queued < targetDelay/2 || queued > 3*targetDelay/2) {
+			if round > 50 && (queued < tuning.NozzleDelay/2 || queued > 3*tuning.NozzleDelay/2) {
 				t.Fatalf("%v per byte: round %d queues for %v", perByte, round, queued)
 			}
 		}

@@ -4,21 +4,12 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
-const (
-	// The bounds of a window, in bytes.
-	minWindow, maxWindow = 3 << 10, 256 << 10
-	// targetDelay is the queueing delay above which a window shrinks.
-	targetDelay = 10 * time.Millisecond
-	// probeTimeout is added to two round trips.
-	probeTimeout = 50 * time.Millisecond
-	// idle is the time without a probe after which the round trip is taken to be that of an empty path.
-	idle = 2 * time.Second
-
-	// Rounds is the number of values of [Window.Round].
-	Rounds = 4
-)
+// Rounds is the number of values of [Window.Round].
+const Rounds = 4
 
 // Window is the congestion window towards one neighbour. In each round, the sender transmits a window of bytes and then a
 // probe. The reply shows that the bytes have left the network and the neighbour's socket, and starts the next round.
@@ -28,12 +19,12 @@ type Window struct {
 	round      uint16
 	base       time.Duration // the round trip without queues
 	probes     int           // in this round
-	probedAt   clock.Instant
+	path       pathmon.Path
 	retryAt    clock.Instant
 }
 
 // Open reports whether another frame may be sent.
-func (w *Window) Open() bool { return w.used < max(w.size, minWindow) }
+func (w *Window) Open() bool { return w.used < max(w.size, tuning.LeastNozzleWindow) }
 
 // Sent records a frame.
 func (w *Window) Sent(bytes int) { w.used += bytes }
@@ -45,13 +36,14 @@ func (w *Window) Round() uint16 { return w.round }
 func (w *Window) ProbeAt() clock.Instant { return w.retryAt }
 
 // Probe records a probe, and reports whether to pad it. A queue that is too short for the window then drops it as well.
-func (w *Window) Probe(now clock.Instant, roundTrip time.Duration) (pad bool) {
-	if w.probedAt == 0 || now.Sub(w.probedAt) > idle || roundTrip < w.base {
+func (w *Window) Probe(now clock.Instant, roundTrip, timeout time.Duration) (pad bool) {
+	if w.path.Since(now.Add(-2*tuning.RoundTripMemory)) == 0 || roundTrip < w.base { // a path without probes is empty
 		w.base = roundTrip
 	}
 	w.probes++
-	w.probedAt, w.retryAt = now, now.Add(2*roundTrip+probeTimeout)
-	return w.probes == 1 && w.size > 2*minWindow
+	w.path.Sending(now)
+	w.retryAt = now.Add(timeout + tuning.QueueDelay)
+	return w.probes == 1 && w.size > 2*tuning.LeastNozzleWindow
 }
 
 // Reply opens the window if the reply is that of the current round. backlog says whether frames have waited for it.
@@ -59,13 +51,14 @@ func (w *Window) Reply(now clock.Instant, round uint16, backlog bool) {
 	if w.probes == 0 || round != w.round {
 		return
 	}
-	switch w.size = max(w.size, minWindow); {
+	w.path.Responded(now, w.path.SentAt(0), 0)
+	switch w.size = max(w.size, tuning.LeastNozzleWindow); {
 	case w.probes > 1:
 		w.size /= 2
-	case now.Sub(w.probedAt) > w.base+targetDelay:
+	case w.path.RTT.Latest > w.base+tuning.NozzleDelay:
 		w.size -= w.size / 4
 	case backlog:
-		w.size = min(w.size+w.size/8, maxWindow)
+		w.size = min(w.size+w.size/8, 2*tuning.HeavyBurst)
 	}
 	w.used, w.probes, w.retryAt, w.round = 0, 0, 0, (w.round+1)%Rounds
 }

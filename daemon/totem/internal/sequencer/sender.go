@@ -5,20 +5,13 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/pathmon"
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 )
 
-const (
-	// HeavyBytes is what one node sends in a rotation when its load is no longer light.
-	HeavyBytes = 128 << 10
-
-	// A request is repeated from the retryVisit-th token visit on, because a round trip takes no longer than a rotation. At the
-	// failVisit-th, the path counts as broken for failPause.
-	retryVisit, failVisit = 2, 4
-	failPause             = 5 * time.Second
-	// timedRetries precede that if the sequencer is much closer than a rotation.
-	timedRetries = 4
-)
+// A request is repeated from the retryVisit-th token visit on, because a round trip takes no longer than a rotation. After twice
+// as many, the path counts as broken. Timed retries precede that if the sequencer is much closer than a rotation.
+const retryVisit = 2
 
 // Sender is the state of this node's own messages.
 type Sender struct {
@@ -56,23 +49,23 @@ func (s *Sender) Withdraw() { s.requests, s.visits = 0, 0 }
 
 // Requested takes a request that was sent, and returns the time after which to repeat it; 0 leaves that to the token.
 func (s *Sender) Requested(timeout time.Duration) time.Duration {
-	if s.requests++; s.requests > timedRetries {
+	if s.requests++; s.requests > tuning.Streak {
 		return 0
 	}
-	return pathmon.Backoff{First: timeout, Longest: failPause}.Nth(s.requests - 1)
+	return pathmon.Backoff{First: timeout, Longest: tuning.SequencerPause}.Nth(s.requests - 1)
 }
 
 // Late reports whether a request is to be repeated at this token visit.
-func (s *Sender) Late() bool { return s.visits >= retryVisit || s.requests > timedRetries }
+func (s *Sender) Late() bool { return s.visits >= retryVisit || s.requests > tuning.Streak }
 
 // Depart ends a token visit. This node has all messages up to aru. The result is false if it needs the token to send.
 func (s *Sender) Depart(now clock.Instant, aru seq.Num) (light bool) {
 	if s.Waiting() {
-		if s.visits++; s.visits >= failVisit {
-			s.failedUntil = now.Add(failPause)
+		if s.visits++; s.visits >= 2*retryVisit {
+			s.failedUntil = now.Add(tuning.SequencerPause)
 		}
 	}
-	light = s.bytes < HeavyBytes && now >= s.failedUntil
+	light = s.bytes < tuning.HeavyBurst && now >= s.failedUntil
 	s.floor, s.frames, s.bytes = seq.Max(s.floor, aru), 0, 0 // so that it does not fall half the number space behind
 	return light
 }

@@ -9,15 +9,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-const (
-	// sampleFrames is the least size of a sample, which ends at a token visit.
-	sampleFrames = 8
-	// goodSamples must follow a bad one, so that a borderline load stays with the token.
-	goodSamples = 3
-	// nearPercent of a rotation excludes a sender at the far end of the ring, whose average wait would double.
-	nearPercent = 85
-)
-
 // Traffic decides whether this node, as the sequencer, would serve the recent senders better than the token does.
 type Traffic struct {
 	frames, confirmed, visits int
@@ -58,8 +49,8 @@ type Distances interface {
 // Favourable is called at each token visit, with the time of a rotation without load.
 func (t *Traffic) Favourable(rotation time.Duration, distances Distances, majority Majority) bool {
 	// Further frames cannot improve a sample that has several distant senders.
-	if t.visits++; t.frames >= sampleFrames || t.doubts == 0 && len(t.senders) > 2 && !t.near(rotation, distances, majority) {
-		doubts := goodSamples
+	if t.visits++; t.frames >= tuning.TrafficSample || t.doubts == 0 && len(t.senders) > 2 && !t.near(rotation, distances, majority) {
+		doubts := tuning.GoodSamples
 		if !t.confirming() && t.near(rotation, distances, majority) {
 			doubts = max(t.doubts-1, 0)
 		}
@@ -89,7 +80,7 @@ func (t *Traffic) near(rotation time.Duration, distances Distances, majority Maj
 	receipts, _ := distances.RoundTrip(nearest[last])
 	// Two nodes that send in runs wait for their own messages, as dlm_controld does for a lock. The confirmation takes another hop.
 	if len(t.senders) == 2 && 3*t.repeats >= t.frames {
-		return 100*(sum+receipts*3/2) <= nearPercent*rotation
+		return 100*(sum+receipts*3/2) <= time.Duration(tuning.NearShare)*rotation
 	}
 	pair := len(t.senders) <= 2
 	if !pair || !majority(t.senders) {
@@ -98,5 +89,5 @@ func (t *Traffic) near(rotation time.Duration, distances Distances, majority Maj
 	// A response just misses the token that came with its request, so two nodes that take turns need up to three rotations for
 	// an exchange.
 	takeTurns := pair && 2*t.frames <= 3*t.visits
-	return takeTurns && 2*sum <= 3*rotation || 100*sum <= nearPercent*rotation
+	return takeTurns && 2*sum <= 3*rotation || 100*sum <= time.Duration(tuning.NearShare)*rotation
 }

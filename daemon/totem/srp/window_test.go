@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -17,26 +18,22 @@ type wireRing struct {
 	frame   time.Duration // of one message
 	room    uint32        // messages that a receiver can hold; what is beyond is lost
 	backlog []uint32      // of each node
-	flows   []flowControl
-	paces   []pace
+	flows   []flowState
 	tok     wire.Token
 	seq     seq.Num
 	sent    []int
 	now     time.Duration
-	last    []time.Duration
 	asked   int // rotations for which the token asks for what was lost
 }
 
 func newWireRing(base, frame time.Duration, backlog ...uint32) *wireRing {
 	r := &wireRing{base: base, frame: frame, backlog: backlog, room: 1 << 20}
-	r.cfg = Config{Adapt: true, MissCountConst: 5}
+	r.cfg = Config{Adapt: true, MissCountConst: 5, NetMTU: usualFrame}
 	r.cfg.normalize()
-	r.flows, r.paces = make([]flowControl, len(backlog)), make([]pace, len(backlog))
-	r.sent, r.last = make([]int, len(backlog)), make([]time.Duration, len(backlog))
-	for i := range r.paces {
-		r.paces[i].measure(base) // in the recovery
+	r.flows, r.sent, r.now = make([]flowState, len(backlog)), make([]int, len(backlog)), base
+	for i := range r.flows {
+		r.flows[i].window.rotation.Min = base // from the recovery
 	}
-	r.now = base
 	return r
 }
 
@@ -46,22 +43,25 @@ func (r *wireRing) rotate(n int) {
 		if r.asked--; r.asked <= 0 {
 			r.tok.RTR = r.tok.RTR[:0]
 		}
-		for i := range r.paces {
+		for i := range r.flows {
 			r.tok.TokenSeq = r.tok.TokenSeq.Next()
-			f, p := &r.flows[i], &r.paces[i]
-			p.visit(&r.cfg, &r.tok, r.now-r.last[i], r.backlog[i], f)
-			r.last[i] = r.now
-			visit, window := p.windows(&r.cfg)
-			k := min(f.allowed(&r.cfg, &r.tok, visit, window, len(r.paces), r.backlog[i]), r.backlog[i])
-			f.update(&r.tok, k)
+			f := &r.flows[i]
+			allowed, _ := f.beginVisit(&r.cfg, clock.Instant(r.now), &r.tok, false, len(r.flows), r.backlog[i])
+			k := uint32(0)
+			for ; k < min(allowed, r.backlog[i]) && !f.window.budget.spent(); k++ {
+				size := min(r.cfg.NetMTU, f.window.budget.left())
+				f.spend(size)
+				for j := range r.flows {
+					if j != i {
+						r.flows[j].received(totem.NodeID(i+1), size)
+					}
+				}
+				r.now += r.frame * time.Duration(size) / time.Duration(r.cfg.NetMTU)
+			}
+			f.endVisit(&r.tok, k)
 			r.sent[i] += int(k)
 			burst += k
-			for j := range r.paces {
-				if j != i && k > 0 {
-					r.paces[j].heard(totem.NodeID(i + 1))
-				}
-			}
-			r.now += r.base/time.Duration(len(r.paces)) + time.Duration(k)*r.frame
+			r.now += r.base / time.Duration(len(r.flows))
 		}
 		if burst > r.room && r.asked <= 0 {
 			r.tok.RTR, r.asked = make([]wire.RTR, min(burst-r.room, wire.MaxRTR)), 5
@@ -89,8 +89,8 @@ func TestPace(t *testing.T) {
 		if got := r.rate(); got < 350_000 {
 			t.Errorf("%.0f messages a second", got)
 		}
-		if r.paces[0].took > 1400*time.Microsecond {
-			t.Errorf("a rotation takes %v", r.paces[0].took)
+		if r.flows[0].window.rotation.Smoothed > 1400*time.Microsecond {
+			t.Errorf("a rotation takes %v", r.flows[0].window.rotation.Smoothed)
 		}
 	})
 	t.Run("far away", func(t *testing.T) {
@@ -102,32 +102,32 @@ func TestPace(t *testing.T) {
 	t.Run("a slow wire", func(t *testing.T) {
 		r := newWireRing(200*time.Microsecond, 120*time.Microsecond, many, 0, 0)
 		r.rate()
-		if r.paces[0].took > 3*time.Millisecond {
-			t.Errorf("a rotation takes %v", r.paces[0].took)
+		if r.flows[0].window.rotation.Smoothed > 3*time.Millisecond {
+			t.Errorf("a rotation takes %v", r.flows[0].window.rotation.Smoothed)
 		}
 	})
 	t.Run("somebody waits for a few messages", func(t *testing.T) {
 		r := newWireRing(100*time.Microsecond, 5*time.Microsecond, many, 1)
 		r.rate()
-		if r.paces[0].took > 600*time.Microsecond {
-			t.Errorf("a rotation takes %v", r.paces[0].took)
+		if r.flows[0].window.rotation.Smoothed > 600*time.Microsecond {
+			t.Errorf("a rotation takes %v", r.flows[0].window.rotation.Smoothed)
 		}
 		r.backlog[1] = 0
 		r.rate()
-		if r.paces[0].took < 900*time.Microsecond {
-			t.Errorf("a rotation takes %v when nobody waits", r.paces[0].took)
+		if r.flows[0].window.rotation.Smoothed < 900*time.Microsecond {
+			t.Errorf("a rotation takes %v when nobody waits", r.flows[0].window.rotation.Smoothed)
 		}
 	})
 	t.Run("somebody waits for a few messages, and frames are large", func(t *testing.T) {
 		r := newWireRing(60*time.Microsecond, 90*time.Microsecond, many, 1)
 		r.cfg.NetMTU = 65446
 		r.rotate(1000)
-		if r.paces[0].took > 400*time.Microsecond {
-			t.Errorf("a rotation takes %v", r.paces[0].took)
+		if r.flows[0].window.rotation.Smoothed > 400*time.Microsecond {
+			t.Errorf("a rotation takes %v", r.flows[0].window.rotation.Smoothed)
 		}
 		r.backlog[1] = 0
 		r.rate()
-		if visit, _ := r.paces[0].windows(&r.cfg); visit < startVisit {
+		if visit, _ := r.flows[0].windows(&r.cfg); visit < startVisit {
 			t.Errorf("%d messages in a visit when nobody waits", visit)
 		}
 	})
@@ -142,10 +142,10 @@ func TestPace(t *testing.T) {
 				lost++
 			}
 		}
-		if _, w := r.paces[0].windows(&r.cfg); lost > 30 || w < 400 {
+		if _, w := r.flows[0].windows(&r.cfg); lost > 30 || w < 400 {
 			t.Errorf("%d times lost in 1000 rotations, window %d", lost, w)
 		}
-		if l := r.paces[0].limit; l != LimitLoss && !r.paces[0].careful {
+		if l := r.flows[0].window.limit; l != LimitLoss && !r.flows[0].window.avoiding {
 			t.Error(l)
 		}
 	})
@@ -175,15 +175,15 @@ func TestPace(t *testing.T) {
 		r := newWireRing(100*time.Microsecond, 2*time.Microsecond, many, 0)
 		r.cfg.WindowSize, r.cfg.MaxMessages = 100, 40
 		r.rate()
-		if visit, window := r.paces[0].windows(&r.cfg); visit > 40 || window > 100 || r.paces[0].limit != LimitSetting {
-			t.Errorf("%d %d %v", visit, window, r.paces[0].limit)
+		if visit, window := r.flows[0].windows(&r.cfg); visit > 40 || window > 100 || r.flows[0].window.limit != LimitSetting {
+			t.Errorf("%d %d %v", visit, window, r.flows[0].window.limit)
 		}
 	})
 	t.Run("nothing to send", func(t *testing.T) {
 		r := newWireRing(100*time.Microsecond, 2*time.Microsecond, 3, 3)
 		r.rate()
-		if visit, window := r.paces[0].windows(&r.cfg); visit != startVisit || window != startWindow || r.paces[0].limit != LimitDemand {
-			t.Errorf("%d %d %v", visit, window, r.paces[0].limit)
+		if visit, window := r.flows[0].windows(&r.cfg); visit != startVisit || window != startWindow || r.flows[0].window.limit != LimitDemand {
+			t.Errorf("%d %d %v", visit, window, r.flows[0].window.limit)
 		}
 	})
 }
