@@ -75,7 +75,7 @@ func (m *Machine) Import(snapshot, previous io.Reader) (token uint64, err error)
 
 // sessionAfter returns a session number above all earlier ones. Only the clock bounds those of a cluster whose disks are
 // lost: sessions begin less often than it ticks.
-func (m *Machine) sessionAfter(b Backup) uint64 {
+func (m protocol3) sessionAfter(b Backup) uint64 {
 	ticks := func(t time.Time) uint64 {
 		return uint64(max(t.Unix(), 0))*uint64(time.Second/tokenTick) + uint64(time.Duration(t.Nanosecond())/tokenTick)
 	}
@@ -120,7 +120,7 @@ func (m *Machine) forkHistory(token uint64) {
 func (e *entry) isMarker() bool { return e.kind == kindAdopt && e.number == markerMagic }
 
 // importing reports that this process has loaded a backup with which no session has begun yet.
-func (m *Machine) importing() bool {
+func (m protocol3) importing() bool {
 	return !m.recovered && len(m.held) > 0 && m.held[0].isMarker() && m.held[0].token>>tokenBits == m.marked.holds
 }
 

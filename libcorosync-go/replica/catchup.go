@@ -54,11 +54,11 @@ func (r *recent) shrink(limit int) {
 }
 
 // limitRecent keeps as many events as another node may come to need.
-func (m *Machine) limitRecent() {
+func (m protocol3) limitRecent() {
 	p, limit := m.plan, m.options.Limits.CatchUp
 	absent := len(without(p.record.Holders, union(p.election.present, p.session.Idle))) > 0
 	switch log, sized := m.options.Log.(interface{ Size() int }); {
-	case !m.third || len(m.configured) == 1 && len(m.members) == 1:
+	case len(m.configured) == 1 && len(m.members) == 1:
 		limit = 0
 	case sized && (absent || len(m.receivers) > 0):
 		limit = min(max(limit, log.Size()/stateShare), maxGrowth*limit)
@@ -70,7 +70,7 @@ func (m *Machine) limitRecent() {
 }
 
 // steps returns the events that lead to the beginning of the session, and a last step with the stamp there.
-func (m *Machine) steps() []step {
+func (m protocol3) steps() []step {
 	steps, s, l := slices.Clip(m.recent.events), m.applied, m.lastApplied
 	for i := range m.old {
 		steps, s, l = append(steps, step{m.held[i], s, l}), s.add(&m.held[i]), m.held[i].label()
@@ -83,7 +83,7 @@ func (m *Machine) steps() []step {
 
 // resumeAt returns the first step that a receiver lacks, or -1 if it needs an image. Equal stamps prove that what it keeps is
 // a prefix of this history.
-func (m *Machine) resumeAt(steps []step, r *report) int {
+func (m protocol3) resumeAt(steps []step, r *report) int {
 	find := func(s Stamp, last label) int {
 		if i := s.Events - steps[0].before.Events; i < uint64(len(steps)) && steps[i].before == s && steps[i].previous.matches(last) {
 			return int(i)
@@ -99,9 +99,8 @@ func (m *Machine) resumeAt(steps []step, r *report) int {
 	return max(find(r.copy.placed, r.copy.last), find(r.applied, r.lastApplied))
 }
 
-// suffix returns the stream that brings lagging receivers up to date, or nil, and whether others need an image. The stream
-// has the receivers, the position from which each continues, and the header of an image without a snapshot.
-func (m *Machine) suffix() (stream io.Reader, others bool) {
+// suffix encodes the receivers, the position from which each continues, and the header of an image without a snapshot.
+func (m protocol3) suffix() (stream io.Reader, others bool) {
 	steps := m.steps()
 	first := len(steps)
 	var members, positions []uint64
@@ -123,7 +122,7 @@ func (m *Machine) suffix() (stream io.Reader, others bool) {
 }
 
 // receiveSuffix continues this member's copy, if the stream is meant for it.
-func (m *Machine) receiveSuffix(stream io.Reader) error {
+func (m protocol3) receiveSuffix(stream io.Reader) error {
 	b, _ := io.ReadAll(stream) // from memory
 	in := reader{b: b}
 	members, positions := readList[uint64](&in), readList[uint64](&in)
@@ -143,7 +142,7 @@ func (m *Machine) receiveSuffix(stream io.Reader) error {
 }
 
 // extend replaces the held events from before the session, after the first keep, by those of the primary.
-func (m *Machine) extend(h *image, keep int, events []entry) error {
+func (m protocol3) extend(h *image, keep int, events []entry) error {
 	s, common := m.stampAt(keep), keep
 	for i := range events {
 		next := s.add(&events[i])
@@ -186,7 +185,7 @@ func (m *Machine) rejoined() {
 }
 
 // adoptLineage describes this copy as the primary's, once it has the same events.
-func (m *Machine) adoptLineage(h *image) {
+func (m protocol3) adoptLineage(h *image) {
 	m.identity, m.cuts, m.lastPlaced = h.placement.identity, h.placement.cuts, h.placement.lastPlaced
 	m.logPlacement(false)
 	m.descendFrom(h.lineage) // for release 1bd4f04, which reads no notes
@@ -195,5 +194,5 @@ func (m *Machine) adoptLineage(h *image) {
 		m.tip = h.session
 	}
 	m.logPlacement(true)
-	m.logEstablished()
+	m.logEstablished(false)
 }

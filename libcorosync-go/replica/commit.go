@@ -8,9 +8,6 @@ import "slices"
 
 // holds reports whether a member has the history that the session begins with.
 func (p *plan) holds(r *report) bool {
-	if p.best == nil {
-		return r.stamp == p.winner.stamp
-	}
 	return r.stamp == p.best.stamp && r.copy == p.best.copy && !r.is(flagForeign) && (!p.renumber || r.applied == p.best.applied)
 }
 
@@ -78,9 +75,9 @@ func (m *Machine) CommitsWithout(nodes []uint32) bool {
 }
 
 // recordSession replaces all earlier sessions in the voting record by the present one.
-func (m *Machine) recordSession() bool {
+func (m *Machine) recordSession() {
 	p := m.plan
-	return m.writeRecord(Record{Last: p.session, Holders: p.record.Holders, Durable: p.record.Durable})
+	m.own.writeRecord(Record{Last: p.session, Holders: p.record.Holders, Durable: p.record.Durable})
 }
 
 // committed returns the index up to which events may be applied. ok is false if none may.
@@ -88,7 +85,7 @@ func (m *Machine) committed() (index uint64, ok bool) {
 	switch {
 	case !m.active:
 		return m.count, true
-	case len(m.receivers) > 0 && (m.streaming || !m.third) && m.flowed > MaxWaiting/2: // the receivers buffer all changes
+	case len(m.receivers) > 0 && m.flowed > MaxWaiting/2 && m.agreed.buffering():
 		return 0, false
 	case m.plan.session.Majority:
 		return max(m.commit, 1) - 1, m.commit > 0
@@ -121,6 +118,6 @@ func (m *Machine) confirmedBy(from Member, index uint64) {
 			m.logMark(mark{holds: m.plan.session.Number, ring: m.ring}, 0)
 			m.reconsider()
 		}
-		m.limitRecent()
+		m.agreed.limitRecent()
 	}
 }

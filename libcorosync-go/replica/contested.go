@@ -68,13 +68,12 @@ func (e *election) continuesEphemeral() bool {
 	return votes.known.Last.Number > 0 && votes.succeedsAll()
 }
 
-// attemptSuccession adds an established session to the succession. It replaces the others once all members will see it
-// established, which is before it serves.
-func (m *Machine) attemptSuccession() {
-	if p := m.plan; m.third && m.options.Ephemeral && (p.election.contested || m.shrinking) {
+// established adds the session to the succession. It replaces the others once all members will see it established, which is
+// before it serves.
+func (m protocol3) established() {
+	m.consulted, m.succession = true, Record{}
+	if p := m.plan; m.options.Ephemeral && (p.election.contested || m.shrinking) {
 		m.succession = p.election.bySuccession().known.attempt(p.session)
-	} else {
-		m.succession = Record{}
 	}
 }
 

@@ -17,30 +17,29 @@ func (h *image) contains(session, position uint64) bool {
 	return slices.Contains(h.lineage, session)
 }
 
-// keepDiverged saves what this member has, unless it is known to be a prefix of the history that replaces it.
-func (m *Machine) keepDiverged(h *image) error {
-	if m.tip == 0 || m.options.Ephemeral || h.contains(m.tip, m.tipAt) {
+// diverged reports whether this member has applied changes that the history is not known to contain.
+func (m *Machine) diverged(h *image) bool {
+	return m.tip != 0 && !m.options.Ephemeral && !h.contains(m.tip, m.tipAt)
+}
+
+func (m protocol3) keepDiverged(h *image) error {
+	if !m.diverged(h) {
 		m.keepUnapplied(h, 0, false)
 		return nil
 	}
 	snapshot, err := m.stream()
-	if err == nil && m.options.Store == nil {
-		err = m.options.Env.SetAside(snapshot)
-	} else if err == nil {
+	if err == nil {
 		m.keepUnapplied(h, 0, false)
 		m.suspendLog()
 		m.options.Store.SaveSnapshot(snapshot)
 	}
-	if err != nil {
-		return fmt.Errorf("saving the diverged history: %w", err)
-	}
-	return nil
+	return err
 }
 
 // keepUnapplied saves the placed changes after the first common events, if another member may have acknowledged them.
 // differ says that the history is known to have others in their place. docs/replication.md specifies the format.
-func (m *Machine) keepUnapplied(h *image, common int, differ bool) {
-	if m.options.Store == nil || m.options.Ephemeral {
+func (m protocol3) keepUnapplied(h *image, common int, differ bool) {
+	if m.options.Ephemeral {
 		return
 	}
 	var text []byte
@@ -59,7 +58,7 @@ func (m *Machine) keepUnapplied(h *image, common int, differ bool) {
 }
 
 // suspendLog leaves the log as it is until the next call of the Store has completed.
-func (m *Machine) suspendLog() {
+func (m protocol3) suspendLog() {
 	m.detached = m.options.Log != nil
 	m.suspended++
 	m.voting.expect(func(Record) {

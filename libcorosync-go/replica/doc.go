@@ -35,9 +35,6 @@
 //
 // # Earlier protocols
 //
-// The above is protocol 3. Release 1bd4f04 and a member without a [Store] speak protocol 2, and a round with such a member
-// follows it. It waits for all members and their disks, trusts what they have stored, and always sends the whole state.
-//
-// Release 06049e7 and [New] speak protocol 1, and a round with such a member follows it. It has no record and no step 4:
-// the history that was the last to go on with quorum wins. All members stop applying changes during a transfer.
+// The above is protocol 3. A member without a [Store] speaks protocol 2, and one from [New] protocol 1. Each round follows the
+// latest protocol that all members speak; see negotiate.go. protocol2.go and protocol1.go have what those two do differently.
 package replica

@@ -101,7 +101,7 @@ func (e *election) choose(id uint64) plan {
 func (e *election) chooseEphemeral(id uint64) plan {
 	forced := !e.continuesEphemeral()
 	if forced && !e.any(has(flagForce)) {
-		return plan{missing: e.outsiders(), cause: OtherPartition}
+		return plan{missing: e.outsiders(), cause: OtherPartition, election: e}
 	}
 	p := e.decideEphemeral(id)
 	winners := e.only(func(r *report) bool { return r.stamp == p.winner.stamp })

@@ -40,12 +40,13 @@ func TestProtocol3Format(t *testing.T) {
 	g.run()
 	g.requireText("ab.")
 	golden := g.requireTranscript("testdata/protocol3.txt") // also as release 1bd4f04 reads it
+	at := func(m *Machine) position { return protocol3{m}.position() }
 	for i, node := range []string{"7", "8"} {
 		m := NewWith(Member{}, &appended{}, nil, Options{Store: &recorded{}})
 		g.replay(m, golden, node)
 		m.Recovered()
-		if live := g.machines[i]; m.position() != live.position() || !slices.Equal(m.lineage, live.lineage) {
-			t.Errorf("node %s recovers %+v and %v, want %+v and %v", node, m.position(), m.lineage, live.position(), live.lineage)
+		if live := g.machines[i]; at(m) != at(live) || !slices.Equal(m.lineage, live.lineage) {
+			t.Errorf("node %s recovers %+v and %v, want %+v and %v", node, at(m), m.lineage, at(live), live.lineage)
 		}
 	}
 }

@@ -32,10 +32,8 @@ type image struct {
 
 // Image returns the whole history, for [Machine.Restore]. It may be read later, on any goroutine.
 func (m *Machine) Image() (io.Reader, error) {
-	if m.next = nil; m.options.Store != nil {
-		return m.image(m.placed)
-	}
-	return m.image(len(m.held))
+	m.next = nil
+	return m.image(m.own.loggedEvents())
 }
 
 // image returns the history with the first n held events.
@@ -48,11 +46,10 @@ func (m *Machine) image(n int) (io.Reader, error) {
 }
 
 func (m *Machine) header(n int) *image {
-	h := &image{mark: m.marked, stamp: m.stampAt(n), tip: m.tip, session: m.loggedSession, lineage: m.lineage, held: m.held[:n]}
-	if p := m.placement; m.options.Store != nil {
-		h.placement = &p
+	return &image{
+		mark: m.marked, stamp: m.stampAt(n), tip: m.tip, session: m.loggedSession, lineage: m.lineage, held: m.held[:n],
+		placement: m.own.imageNote(),
 	}
-	return h
 }
 
 func (h *image) encode() []byte {

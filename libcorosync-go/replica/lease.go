@@ -3,7 +3,6 @@ package replica
 import (
 	"iter"
 	"maps"
-	"slices"
 )
 
 // pendingBeat is a heartbeat of this member that has been delivered, but has not renewed the lease yet.
@@ -15,13 +14,9 @@ type pendingBeat struct {
 // Renew sends a heartbeat, if this member is in a primary. In a ring with quorum that waits for fencing or for a round, it sends
 // one too. That may only extend a lease that has not ended: until then, no other member has taken over what its clients own.
 func (m *Machine) Renew() {
-	if m.active || m.extending() {
+	if m.active || m.agreed.extending() {
 		m.sendHeartbeat(kindHeartbeat)
 	}
-}
-
-func (m *Machine) extending() bool {
-	return m.postponed && m.protocol == 2 || m.third && m.phase == Asking && !m.frozen && !m.contested
 }
 
 // Clients lists the clients that the state knows, each with its member.
@@ -53,7 +48,7 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 		return
 	}
 	m.options.Leases.Heard(from, beat.Duration)
-	if from == m.self && (current || m.extending() || m.third && !m.judged) && beat.Duration > 0 {
+	if from == m.self && (current || m.agreed.mayExtend()) && beat.Duration > 0 {
 		for len(m.beats) > 1 && m.beats[1].place <= m.safe { // without quorum, nothing else removes them
 			m.beats = m.beats[1:]
 		}
@@ -63,20 +58,9 @@ func (m *Machine) heard(from Member, beat Heartbeat, current bool, place uint64)
 
 // renewed reports this member's heartbeats once they are safe. On a slow ring the latest one never is.
 func (m *Machine) renewed() {
-	for len(m.beats) > 0 && m.beats[0].place <= m.safe && (m.active || m.extending()) {
+	for len(m.beats) > 0 && m.beats[0].place <= m.safe && (m.active || m.agreed.extending()) {
 		beat := m.beats[0].Heartbeat
 		m.beats = m.beats[1:]
 		m.options.Leases.Renewed(beat)
-	}
-}
-
-// dropDeparted removes the clients of departed members when the group falls back to protocol 1, which cannot expire
-// them. All members with this history do the same after they have told its stamp, so the events are not part of it.
-func (m *Machine) dropDeparted() {
-	for _, by := range m.owners(m.held[:m.old]) {
-		if !slices.Contains(m.members, by) {
-			m.held = slices.Insert(m.held, m.old, entry{kind: kindGone, by: by, protocol: 1})
-			m.old++
-		}
 	}
 }

@@ -76,7 +76,7 @@ func readEntry(in *reader) (e entry, unapplied uint64) {
 }
 
 func (m *Machine) log(record []byte) {
-	if m.options.Store != nil && m.loggedBytes-m.storedBytes > uint64(m.options.Limits.Unstored) {
+	if m.own.backlogged() {
 		m.detached = true
 	}
 	if !m.detached {
@@ -87,15 +87,8 @@ func (m *Machine) log(record []byte) {
 
 func (m *Machine) written(size int) {
 	m.logged, m.loggedBytes, m.recency = m.logged+1, m.loggedBytes+uint64(size), m.marked
-	m.unstored = append(m.unstored, write{m.placedIndex(), m.loggedBytes})
-}
-
-// placedIndex is the index of the last event that the log has been given.
-func (m *Machine) placedIndex() uint64 {
-	if m.options.Store == nil {
-		return m.count
-	}
-	return m.count - uint64(len(m.held)-max(m.placed, m.old))
+	unlogged := len(m.held) - max(m.own.loggedEvents(), m.old)
+	m.unstored = append(m.unstored, write{m.count - uint64(unlogged), m.loggedBytes})
 }
 
 func (m *Machine) logEvent(e *entry, unapplied uint64) {
@@ -115,9 +108,8 @@ func (m *Machine) logMark(k mark, session uint64) {
 	}
 }
 
-func (m *Machine) logEstablished() {
+func (m *Machine) logEstablished(carried bool) {
 	if m.loggedSession = m.plan.session.ID; m.options.Log != nil {
-		carried := m.options.Store == nil && slices.ContainsFunc(m.held, func(e entry) bool { return e.kind == kindChange })
 		m.log(appendNumbers(nil, recordEstablished, m.loggedSession, uint64(flagIf(carried, 1))))
 	}
 }
@@ -130,7 +122,7 @@ func (m *Machine) resetLog(k mark) {
 
 // rewriteLog gives a detached log an image. With a Store it waits for the previous one, so that images cannot pile up.
 func (m *Machine) rewriteLog() {
-	if !m.detached || m.suspended > 0 || m.failure != nil || m.options.Store != nil && m.stored < m.lastImage {
+	if !m.detached || m.suspended > 0 || m.failure != nil || m.own.imagePending() {
 		return
 	}
 	image, err := m.Image()
@@ -168,7 +160,7 @@ func (m *Machine) Stored(n uint64) {
 	m.storedIndex, m.storedBytes = last.index, max(m.storedBytes, last.bytes)
 	m.unstored, m.stored = m.unstored[n-m.stored:], n
 	m.rewriteLog()
-	m.recordRepair()
+	m.own.recordRepair()
 	m.accept()
 	m.confirm()
 }
@@ -198,7 +190,7 @@ func (m *Machine) Restore(image io.Reader) error {
 		return err
 	}
 	m.marked, m.replaying = h.mark, h.session
-	if h.placement == nil || m.options.Store == nil {
+	if h.placement == nil || m.own.withheld(uint64(m.old)) == 0 {
 		m.apply(m.old)
 	}
 	return nil
@@ -210,12 +202,10 @@ func (m *Machine) Replay(record []byte) error {
 	switch in.u64() {
 	case recordEvent:
 		if e, unapplied := readEntry(&in); !in.bad {
-			m.replayEvent(e, unapplied)
+			m.replayEvent(e, m.own.withheld(unapplied))
 		}
 	case recordMark:
-		if k := readMark(&in); !k.isNote() || m.options.Store == nil {
-			m.marked = k
-		} else if !m.replayNote(k) {
+		if !m.own.replayMark(readMark(&in)) {
 			return errRecord
 		}
 		if id := in.u64(); id != 0 {

@@ -95,6 +95,9 @@ type Machine struct {
 	state State
 	host  Host
 
+	own    memberProtocol
+	agreed roundProtocol // of the last complete round
+
 	phase   Phase
 	frozen  bool
 	alone   bool   // nobody else has a say in the order
@@ -120,10 +123,8 @@ type Machine struct {
 
 	winner  here
 	source  Member
-	saved   []byte // on its way: to this member, or from it
-	sent    int    // bytes of it
-	needs   bool   // this member needs the state
-	served  bool   // clients of this member have had answers
+	needs   bool // this member needs the state
+	served  bool // clients of this member have had answers
 	failure error
 
 	count  uint64 // events since the last change of the membership
@@ -144,13 +145,14 @@ type Machine struct {
 // wins even if its state is stale or empty, so overlapping faults can lose acknowledged changes. Prefer [NewWith].
 func New(self Member, state State, host Host) *Machine {
 	m := &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
+	m.own, m.agreed = m.ownProtocol(), beforeFirstRound{newProtocol1(m)}
 	m.retiring, m.peers = make(map[Member]bool), make(map[Member]responsiveness)
 	return m
 }
 
 // Phase tells what the member does.
 func (m *Machine) Phase() Phase {
-	if m.phase == Running && m.behind && m.old > 0 && m.applying == nil {
+	if m.phase == Running && m.own.lagging() {
 		return Moving
 	}
 	return m.phase
@@ -177,8 +179,8 @@ func (m *Machine) Members() []Member { return m.members }
 // View takes a change of the membership. left are members that are gone, also if they are back
 // already.
 func (m *Machine) View(members, left []Member) {
-	if m.phase == Outside && m.options.Store != nil && !m.options.Ephemeral {
-		m.reloadRecord()
+	if m.phase == Outside {
+		m.own.joining()
 	}
 	m.phase = Asking // the departures belong to the next session
 	before := m.members
@@ -192,7 +194,7 @@ func (m *Machine) View(members, left []Member) {
 		if m.peers[gone] == suspect { // a new process may get its ID
 			m.peers[gone] = quiet
 		}
-		if m.options.Leases == nil || m.protocol != 2 {
+		if !m.agreed.expiresClients() {
 			m.hold(entry{kind: kindGone, by: gone})
 		}
 	}
@@ -214,7 +216,7 @@ func (m *Machine) regroup() {
 	for i := range m.unstored {
 		m.unstored[i].index = 0
 	}
-	m.nonce, m.heres, m.saved, m.needs, m.beats = 0, nil, nil, false, nil
+	m.nonce, m.heres, m.needs, m.beats = 0, nil, false, nil
 	if !slices.Contains(m.members, m.self) {
 		m.phase = Outside
 		return
@@ -265,12 +267,9 @@ func (m *Machine) claim() {
 // goOn takes a message that may have let this history go on.
 func (m *Machine) goOn(place uint64) {
 	m.since = max(m.since, place)
-	if !m.quorate || !m.decided() || m.needs {
-		return
-	}
-	if m.epoch = m.ring; !m.active && (!m.marked.legacy || m.marked.ring != m.ring) {
-		m.recovered = false
-		m.logMark(mark{holds: m.marked.holds, ring: m.ring, legacy: true}, 0)
+	if m.quorate && m.decided() && !m.needs {
+		m.epoch = m.ring
+		m.agreed.continued()
 	}
 }
 
@@ -280,16 +279,13 @@ func (m *Machine) decided() bool { return m.phase == Moving || m.phase == Runnin
 // hold adds an event to the history.
 func (m *Machine) hold(e entry) {
 	m.count++
-	e.index, e.protocol = m.count, max(m.protocol, 1)
+	e.index, e.protocol = m.count, eventProtocol(m.agreed)
 	m.held = append(m.held, e)
 	m.flowed += len(e.change)
 	if m.bytes += len(e.change); m.bytes > MaxWaiting {
 		m.failure = errWaiting
 	}
-	if m.options.Store == nil {
-		m.logEvent(&e, 0)
-	}
-	m.place()
+	m.own.delivered(&m.held[len(m.held)-1])
 }
 
 // Safe says that all nodes of the ring have the messages up to a place. A change waits for that: if its node was cut off after the
@@ -340,55 +336,28 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 	switch k {
 	case kindRound:
 		nonce := r.u64()
-		if r.bad || nonce == 0 {
+		if nonce == 0 {
 			return errMessage
 		}
 		m.unsafe = place == 0
 		m.round(nonce)
 	case kindHere:
-		nonce, h := r.u64(), here{epoch: r.u64(), stamp: Stamp{Events: r.u64(), Digest: r.u64()}}
-		var more *report
-		if m.options.Env != nil && len(r.b) > 0 {
-			more = parseReport(&r, from, h)
-		}
-		if r.bad {
-			return errMessage
-		}
-		m.noteProtocol(from, nonce, more)
-		if nonce == m.nonce && m.phase == Asking && m.plan == nil && slices.Contains(m.members, from) {
-			if m.heres[from] = h; more != nil {
-				m.reports[from] = more
-			}
-			m.decide(place)
-		}
-	case kindPart:
-		nonce, whole, offset := r.u64(), r.u64(), r.u64()
-		if r.bad {
-			return errMessage
-		}
-		if nonce == m.nonce && m.phase == Moving && !m.active && from == m.source {
-			m.part(whole, offset, r.b)
-			m.goOn(place)
-		}
+		m.deliverReport(from, place, r.u64(), &r)
 	case kindQuorum:
-		ring := r.u64()
-		if r.bad {
-			return errMessage
-		}
-		if ring == m.ring && !m.quorate {
+		if ring := r.u64(); !r.bad && ring == m.ring && !m.quorate {
 			m.quorate = true
 			m.goOn(place)
 		}
 	case kindBarrier:
 		m.deliverBarrier(from, place, r.u64())
+		r.bad = false // only its sender reads the number
 	case kindChange, kindGone, kindAdopt:
-		if !m.deliverEvent(k, from, place, &r) {
-			return errMessage
-		}
+		r.bad = !m.deliverEvent(k, from, place, &r)
 	default:
-		if err := m.deliverSession(k, from, place, &r); err != nil {
-			return err
-		}
+		m.deliverSession(k, from, place, &r)
+	}
+	if r.bad {
+		return errMessage
 	}
 	m.confirm()
 	m.flush()
@@ -396,57 +365,10 @@ func (m *Machine) Deliver(from Member, place uint64, msg []byte) error {
 	return nil
 }
 
-// round begins a round. The latest one counts.
-func (m *Machine) round(nonce uint64) {
-	if m.phase != Asking {
-		return // it was begun for members that have changed again, and that is over
-	}
-	m.nonce = nonce
-	m.heres = make(map[Member]here, len(m.members))
-	if m.options.Env == nil {
-		m.host.Send(message(kindHere, nonce, m.epoch, m.stamp.Events, m.stamp.Digest))
-		return
-	}
-	m.session = session{owesReport: true, reports: make(map[Member]*report, len(m.members))}
-	m.sendReport()
-}
-
-// decide ends the round when all members have answered.
-func (m *Machine) decide(place uint64) {
-	if len(m.heres) < len(m.members) {
-		m.skipSuspects()
-		return
-	}
-	if len(m.reports) == len(m.members) {
-		m.elect(place)
-		return
-	}
-	if m.options.Leases != nil && m.protocol == 2 {
-		m.dropDeparted()
-	}
-	m.protocol, m.third, m.behind, m.recent = 1, false, false, recent{}
-	for i := m.old; i < len(m.held); i++ {
-		m.held[i].protocol = 1
-	}
-	m.winner = longest(m.heres)
-	m.phase = Running
-	for _, id := range slices.Backward(m.members) {
-		if m.heres[id].stamp == m.winner.stamp {
-			m.source = id
-		} else {
-			m.phase = Moving
-		}
-	}
-	m.needs = m.stamp != m.winner.stamp
-	m.sent = 0
-	m.place()
-	m.goOn(place)
-}
-
 // proceed applies what can be applied, and sends what can be sent. It waits until all nodes know that this history goes on. Otherwise one
 // that is cut off could take an older one for the later.
 func (m *Machine) proceed() {
-	if m.extending() {
+	if m.agreed.extending() {
 		m.renewed()
 	}
 	if m.frozen || m.failure != nil || !m.decided() || !m.quorate || m.since > m.safe {
@@ -454,21 +376,15 @@ func (m *Machine) proceed() {
 	}
 	m.confirmSuccession()
 	m.renewed()
-	if m.phase == Running {
-		if m.busy {
-			return // more was proposed, and comes next
-		}
+	if m.phase == Moving {
+		m.agreed.moving()
+	} else if !m.busy { // otherwise more was proposed, and comes next
 		m.busy = true
 		for n := m.ready(); n > 0; n = m.ready() {
 			m.apply(n)
 		}
 		m.serveReads()
 		m.busy = false
-		return
-	}
-	if !m.active && m.source == m.self && m.saved == nil {
-		m.apply(m.old)
-		m.save()
 	}
 }
 
@@ -493,9 +409,7 @@ func (m *Machine) ready() int {
 func (m *Machine) apply(n int) {
 	for i := range n {
 		e := &m.held[i]
-		if replay := m.protocol == 0; !replay && (!m.third || e.token == 0 && e.protocol == 2) {
-			e.token = m.tokenAt(i) // as members of earlier releases do
-		}
+		m.agreed.assignToken(i)
 		if m.recent.add(e, m.applied, m.lastApplied); e.token == 0 { // a member that lacks it gets an image
 			m.recent.shrink(0)
 		}

@@ -49,7 +49,7 @@ func readNumbering(in *reader) numbering {
 }
 
 // logNote takes a note whose length is a multiple of 8.
-func (m *Machine) logNote(kind uint64, note []byte) {
+func (m protocol3) logNote(kind uint64, note []byte) {
 	k := m.marked
 	k.vouched = []uint64{noteMagic, kind}
 	for in := (reader{b: note}); len(in.b) > 0; {
@@ -60,7 +60,7 @@ func (m *Machine) logNote(kind uint64, note []byte) {
 }
 
 // logPlaced places the next event, which has its token.
-func (m *Machine) logPlaced() {
+func (m protocol3) logPlaced() {
 	e := &m.held[m.placed]
 	if m.options.Log != nil {
 		if n := e.numbering(); m.next == nil || *m.next != n {
@@ -74,8 +74,8 @@ func (m *Machine) logPlaced() {
 	m.logEvent(e, uint64(m.placed))
 }
 
-func (m *Machine) logPlacement(withLineage bool) {
-	if m.options.Log == nil || m.options.Store == nil {
+func (m protocol3) logPlacement(withLineage bool) {
+	if m.options.Log == nil {
 		return
 	}
 	note := appendCuts(appendNumbers(nil, uint64(m.placed), m.tip, m.identity, m.tipAt), m.cuts)
@@ -86,10 +86,12 @@ func (m *Machine) logPlacement(withLineage bool) {
 	}
 }
 
-func (k mark) isNote() bool { return len(k.vouched) >= 2 && k.vouched[0] == noteMagic }
-
-// replayNote returns false if a note is malformed. It ignores the kinds and the trailing fields of later releases.
-func (m *Machine) replayNote(k mark) bool {
+// replayMark also reads notes. It ignores the kinds and the trailing fields of later releases.
+func (m protocol3) replayMark(k mark) bool {
+	if len(k.vouched) < 2 || k.vouched[0] != noteMagic {
+		m.marked = k
+		return true
+	}
 	in := reader{b: appendNumbers(nil, k.vouched[2:]...)}
 	switch kind := k.vouched[1]; kind {
 	case noteNumbering:
@@ -107,9 +109,7 @@ func (m *Machine) replayNote(k mark) bool {
 
 // replayEvent adds an event, and applies those that had been applied when it was logged. unapplied includes the event.
 func (m *Machine) replayEvent(e entry, unapplied uint64) {
-	if m.options.Store == nil {
-		unapplied = 0
-	} else if unapplied > 0 && m.next != nil {
+	if unapplied > 0 && m.next != nil {
 		m.next.assign(&e)
 	}
 	m.held, m.bytes = append(m.held, e), m.bytes+len(e.change)

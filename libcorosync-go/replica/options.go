@@ -115,5 +115,6 @@ func NewWith(self Member, state State, host Host, o Options) *Machine {
 	if m.options = o; o.Store != nil {
 		m.recent.limit = o.Limits.CatchUp
 	}
+	m.own = m.ownProtocol()
 	return m
 }

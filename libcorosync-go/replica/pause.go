@@ -9,6 +9,8 @@ import (
 // ErrNotYet is matched by the errors of [Machine.Pause] and [Machine.Imported] that a later input may resolve.
 var ErrNotYet = errors.New("the service is not ready")
 
+var errChanging = fmt.Errorf("%w: its membership is changing, or it waits for fencing", ErrNotYet)
+
 // pause keeps all members from applying the rest of a session, so that one of them knows its final state. It ends with the
 // session, and so with that member.
 type pause struct {
@@ -25,13 +27,19 @@ type pause struct {
 // It first begins a session whose tokens are above those of the backup's cluster, so that the voting records have that number
 // before any disk has the backup. It does not read the snapshot.
 func (m *Machine) Pause(b Backup) error {
-	switch p := &m.pause; {
+	switch {
 	case m.options.Ephemeral:
 		return errors.New("the state is ephemeral")
-	case m.Serving() && !m.third:
-		return errors.New("a member runs a release that cannot restore backups; upgrade the service on all nodes")
-	case !m.Serving() || m.retried:
-		return fmt.Errorf("%w: its membership is changing, or it waits for fencing", ErrNotYet)
+	case !m.Serving():
+		return errChanging
+	}
+	return m.agreed.prepareImport(b)
+}
+
+func (m protocol3) prepareImport(b Backup) error {
+	switch p := &m.pause; {
+	case m.retried:
+		return errChanging
 	case len(m.receivers) > 0:
 		return fmt.Errorf("%w: node %d is receiving the state", ErrNotYet, m.receivers[0].Node)
 	case p.versions != nil && p.by != m.self:
@@ -57,8 +65,8 @@ func (m *Machine) checkPaused() error {
 		if !paused {
 			return fmt.Errorf("%w: node %d does not respond", ErrNotYet, member.Node)
 		}
-		if version != m.version() { // it might refuse the snapshot when the others have it already
-			return fmt.Errorf("node %d runs version %s of the service, and this node version %s", member.Node, version, m.version())
+		if version != m.serviceVersion() { // it might refuse the snapshot when the others have it already
+			return fmt.Errorf("node %d runs version %s of the service, and this node version %s", member.Node, version, m.serviceVersion())
 		}
 	}
 	if _, ok := m.committed(); !ok || m.since > m.safe || m.old > 0 || len(m.held) > 0 && m.held[0].index <= m.pause.index {
@@ -67,7 +75,7 @@ func (m *Machine) checkPaused() error {
 	return nil
 }
 
-func (m *Machine) version() string {
+func (m *Machine) serviceVersion() string {
 	return fmt.Sprintf("%q (snapshot version %d)", m.options.Version, snapshotVersion(m.state))
 }
 
@@ -80,13 +88,13 @@ func (m *Machine) Unpause() {
 }
 
 // deliverPause takes kindPause or kindPaused of the present session.
-func (m *Machine) deliverPause(k kind, from Member, version []byte) {
+func (m protocol3) deliverPause(k kind, from Member, version []byte) {
 	switch p := &m.pause; {
-	case !m.third || !slices.Contains(m.members, from):
+	case !slices.Contains(m.members, from):
 	case k == kindPause && p.versions == nil:
 		p.by, p.index, p.versions = from, m.count, make(map[Member]string)
 		m.served = true // clients that have only read must also learn of another history
-		m.host.Send(append(message(kindPaused, m.nonce), m.version()...))
+		m.host.Send(append(message(kindPaused, m.nonce), m.serviceVersion()...))
 	case k == kindPaused && p.versions != nil:
 		p.versions[from] = string(version)
 	}

@@ -68,7 +68,7 @@ type position struct {
 	last            label
 }
 
-func (m *Machine) position() position {
+func (m protocol3) position() position {
 	return position{m.identity, m.marked.holds, m.loggedSession, m.stampAt(m.placed), m.lastPlaced}
 }
 
@@ -85,22 +85,20 @@ func (m *Machine) stampAt(n int) Stamp {
 }
 
 // place makes the delivered events part of the history, if this member has that of the primary.
-func (m *Machine) place() {
-	if m.options.Store == nil || !m.decided() || m.needs || m.pause.imported {
+func (m protocol3) place() {
+	if !m.decided() || m.needs || m.pause.imported {
 		return
 	}
 	for m.placed < len(m.held) {
 		e := &m.held[m.placed]
-		if e.token, e.origin = m.tokenAt(m.placed), m.origin; m.third {
-			e.protocol = 2
-		}
+		e.token, e.origin = m.tokenAt(m.placed), m.origin
 		m.logPlaced()
 	}
 }
 
 // beginSession continues this member's history in the session that has been established. The log names the session only
 // after all that the session begins with.
-func (m *Machine) beginSession() {
+func (m protocol3) beginSession() {
 	p := m.plan
 	if p.cut {
 		m.cutLineage()
@@ -108,19 +106,23 @@ func (m *Machine) beginSession() {
 	if p.renumber {
 		m.placed = 0
 	}
-	m.place()
-	var id uint64
-	if m.third {
-		m.identity, id = p.session.History, p.session.ID
-		m.descend(id)
+	for i := m.placed; i < len(m.held); i++ {
+		m.held[i].protocol = eventProtocol(m)
 	}
+	m.place()
+	m.identity = p.session.History
+	m.descend(p.session.ID)
+	m.logSession(p.session.ID)
+}
+
+func (m protocol3) logSession(id uint64) {
 	m.logPlacement(false)
-	m.logMark(mark{holds: p.session.Number, ring: m.ring}, id)
-	m.logEstablished()
+	m.logMark(mark{holds: m.plan.session.Number, ring: m.ring}, id)
+	m.logEstablished(false)
 }
 
 // cutLineage notes that the history has its last session, and the attempts after that, only up to here.
-func (m *Machine) cutLineage() {
+func (m protocol3) cutLineage() {
 	cuts, end := make(map[uint64]uint64), m.stampAt(m.placed).Events
 	open := !slices.Contains(m.lineage, m.loggedSession)
 	for _, id := range m.lineage {

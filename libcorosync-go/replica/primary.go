@@ -1,12 +1,9 @@
 package replica
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
-// This file is the primary-component rule: a pure function of the reports of one round, so all members reach the same
-// result. docs/replication-design.md explains it, and model/primary.pml checks it.
+// This file has the part of the primary-component rule that protocols 2 and 3 share. The rule is a pure function of the reports of
+// one round, so all members reach the same result. docs/replication-design.md explains it, and model/primary.pml checks it.
 
 const (
 	// ringStep is the least by which a ring's number exceeds that of every earlier ring of its nodes.
@@ -97,47 +94,6 @@ func (e *election) absent(nodes []uint32) []uint32 {
 	})
 }
 
-// decide applies the rule for a state that outlives its clients.
-func (e *election) decide(id uint64) plan {
-	best := e.latest()
-	p := plan{winner: best.here, record: e.known}
-	if legacy, continued := e.legacy(); continued {
-		p.winner = legacy
-		return e.complete(p, id)
-	}
-	sessions := append([]Session{e.known.Last}, e.known.Attempts...)
-	for _, s := range sessions {
-		if s.Number == 0 || e.succeeds(s) {
-			continue
-		}
-		absent := e.absent(s.Voters)
-		if len(absent) == 0 && s.ID == e.known.Last.ID { // a voter has lost its record, and may have gone on with any node
-			absent = without(e.configured, e.ringNodes)
-		}
-		p.missing = union(p.missing, absent)
-	}
-	if slices.ContainsFunc(sessions, e.lacks) {
-		holders := e.absent(e.known.Holders)
-		if !e.known.Durable { // without a process, a node has no copy
-			holders = without(holders, e.ringNodes)
-		}
-		p.missing = union(p.missing, holders)
-		p.outcome.Lost = e.lacks(e.known.Last)
-		p.outcome.Empty = best.stamp == Stamp{}
-	}
-	if len(p.missing) > 0 {
-		if !e.any(func(r *report) bool { return r.is(flagForce) }) {
-			return plan{missing: p.missing}
-		}
-		p.missing, p.outcome = nil, Outcome{Forced: true}
-	}
-	if p.outcome.Forced || p.outcome.Lost { // no other copy counts any longer
-		p.record.Holders = nil
-		p.record.Durable = e.any(func(r *report) bool { return r.is(flagDurable) })
-	}
-	return e.complete(p, id)
-}
-
 // legacy reports whether a history has continued under protocol 1, which keeps no records.
 func (e *election) legacy() (winner here, continued bool) {
 	winner = e.longest()
@@ -187,20 +143,6 @@ func (e *election) lacks(s Session) bool {
 // follows reports whether no ring with quorum can lie between an earlier ring and this one. The witnesses saw none.
 func (e *election) follows(ring uint64, witnesses []uint32) bool {
 	return e.ring < ring+2*ringStep || len(without(e.ringNodes, witnesses)) == 0
-}
-
-// latest returns a member with the latest history. Among equally late ones it prefers those that cost the fewest clients.
-func (e *election) latest() *report {
-	live := func(r *report) int {
-		return len(e.nodes(func(o *report) bool { return o.stamp == r.stamp && !o.is(flagRecovered) }))
-	}
-	return slices.MaxFunc(e.reports, func(a, b *report) int {
-		if a.holds != b.holds || a.stamp == b.stamp {
-			return cmp.Compare(a.holds, b.holds)
-		}
-		return cmp.Or(cmp.Compare(live(a), live(b)), cmp.Compare(a.stamp.Events, b.stamp.Events),
-			cmp.Compare(a.stamp.Digest, b.stamp.Digest))
-	})
 }
 
 // longest returns the history that wins under protocol 1.

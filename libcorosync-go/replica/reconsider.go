@@ -21,12 +21,12 @@ func (m *Machine) MinorityQuorum(yes bool) { m.minorityQuorum = yes }
 
 // reconsider begins another round if this member would change the result of the last one.
 func (m *Machine) reconsider() {
-	if m.third && m.plan != nil && !m.streaming && m.outdated() {
+	if m.plan != nil && !m.streaming && m.agreed.outdated() {
 		m.retry()
 	}
 }
 
-func (m *Machine) outdated() bool {
+func (m protocol3) outdated() bool {
 	own, voters := m.reports[m.self], m.plan.session.Voters
 	voter := slices.Contains(voters, m.self.Node)
 	switch {

@@ -56,7 +56,7 @@ const (
 	// flagSurvivor: the member is alone, and the only other node has been fenced. That node cannot have continued in a ring
 	// of its own, because it would have fenced this process first, nor in a common one; see standing.consulted.
 	flagSurvivor
-	flagImporting   // see Machine.importing
+	flagImporting   // see protocol3.importing
 	flagLongLineage // the report includes older
 	flagIncumbents  // the member applies election.withoutNewcomers
 	flagContested   // see Machine.Contested

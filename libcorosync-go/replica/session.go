@@ -18,11 +18,9 @@ const (
 	maxLineage, recentLineage = 4096, 32
 )
 
-// standing is what a member of protocol 2 keeps from round to round.
+// standing is what a member keeps from round to round.
 type standing struct {
-	options  Options
-	protocol int  // of the last complete round, up to 2
-	third    bool // that round followed protocol 3, which the state cannot tell from 2
+	options Options
 
 	ringNodes, configured []uint32
 	previous              uint64 // see report
@@ -85,6 +83,7 @@ type session struct {
 	received  uint64 // bytes of the transfer
 
 	pause pause
+	move  // of protocol 1
 }
 
 // Nodes tells the nodes of the ring, before Formed, and those of the configuration, whenever they change. configured is
@@ -112,22 +111,6 @@ func (m *Machine) Deny() {
 // ring meanwhile, nor in another one, whose members would have to fence this node first. So if the ring ends before Thaw, the
 // next one takes its place as the successor of the one before.
 func (m *Machine) Postpone() { m.frozen, m.postponed, m.gated = true, !m.judged, m.ring }
-
-// Protocol is 1 while a member speaks nothing else, and otherwise 2. In a method of the state it is the same on all members.
-func (m *Machine) Protocol() int {
-	if m.applying != nil {
-		return m.applying.protocol
-	}
-	return max(m.protocol, 1)
-}
-
-// WireProtocol is like Protocol, but 3 if all members speak that.
-func (m *Machine) WireProtocol() int {
-	if m.third {
-		return 3
-	}
-	return max(m.protocol, 1)
-}
 
 // Token is the fencing token of the event that is being applied: a number that increases along the history, and also
 // after an ephemeral state has been lost. It is 0 under protocol 1.
@@ -166,21 +149,23 @@ func (m *Machine) Owner(c Client) (by Member, known bool) {
 // establish begins the session that enough members have accepted.
 func (m *Machine) establish(place uint64) {
 	p := m.plan
-	if m.attempt(); !m.options.Ephemeral && !p.session.Majority && !m.recordSession() {
-		return
+	if m.attempt(); !m.options.Ephemeral && !p.session.Majority {
+		if m.recordSession(); m.failure != nil {
+			return
+		}
 	}
 	p.outcome.Continuous = p.continuous[m.self]
 	m.active, m.established, m.quorate, m.winner = true, m.ring, true, p.winner
-	m.judged, m.postponed, m.vacant, m.consulted = true, false, nil, m.third
+	m.judged, m.postponed, m.vacant = true, false, nil
 	p.outcome.UnknownLeases = p.outcome.UnknownLeases && m.options.Leases != nil
 	m.unknownLeases = p.outcome.UnknownLeases
-	m.attemptSuccession()
+	m.agreed.established()
 	m.assignRoles()
 	if m.needs = !m.holding(); m.needs {
 		m.phase = Moving
 	} else {
-		m.phase, m.behind = Running, m.behind || m.recovered && m.options.Store != nil
-		m.beginSession()
+		m.phase, m.behind = Running, m.behind || m.recovered
+		m.agreed.beginSession()
 		m.holdHistory()
 	}
 	m.goOn(place)
@@ -188,7 +173,7 @@ func (m *Machine) establish(place uint64) {
 	if m.streaming = len(m.receivers) > 0; m.streaming && m.source == m.self {
 		m.beginTransfer()
 	}
-	m.limitRecent()
+	m.agreed.limitRecent()
 	m.reconsider()
 }
 
@@ -196,9 +181,9 @@ func (m *Machine) establish(place uint64) {
 func (m *Machine) assignRoles() {
 	var source *report
 	for _, r := range m.plan.election.reports {
-		if !m.plan.holds(r) {
+		if !m.agreed.holds(r) {
 			m.receivers = append(m.receivers, r.member)
-		} else if source == nil || m.third && r.recall > source.recall {
+		} else if source == nil || m.agreed.betterSource(r, source) {
 			source, m.source = r, r.member
 		}
 	}
@@ -217,11 +202,11 @@ func (m *Machine) assignRoles() {
 // holdHistory is called when this member has the history of the session, and has given all of it to the log.
 func (m *Machine) holdHistory() {
 	m.barrier, m.recovered, m.voting.damaged, m.voting.moved = m.logged, false, false, false
-	m.recordRepair()
+	m.own.recordRepair()
 }
 
-// deliverSession handles the messages that protocol 1 lacks. Each begins with the nonce of its round.
-func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) error {
+// deliverSession handles the other messages. Each begins with the nonce of its round.
+func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) {
 	nonce := in.u64()
 	current := m.plan != nil && nonce == m.nonce
 	switch k {
@@ -231,18 +216,18 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 			break
 		}
 		m.heard(from, beat, current, place)
-		if k != kindHeartbeat && (k == kindAgree) == m.third && current && m.phase == Asking && m.reports[from] != nil {
+		if current && k == m.agreed.acceptance() && m.phase == Asking && m.reports[from] != nil {
 			if m.accepts[from] = true; m.plan.acceptedBy(m.accepts, m.options.Ephemeral) {
 				m.establish(place)
 			}
 		}
 	case kindSkip:
-		if silent := readList[uint64](in); !in.bad && nonce == m.nonce && m.phase == Asking && m.plan == nil && m.options.Store != nil {
+		if silent := readList[uint64](in); !in.bad && nonce == m.nonce && m.phase == Asking && m.plan == nil && m.own.skipsMembers() {
 			m.skip(silent, place)
 		}
-	case kindChunk, kindSuffix:
+	case kindChunk:
 		if end := in.u64(); !in.bad && current && m.active && from == m.source {
-			m.chunk(k, in.b, end)
+			m.chunk(in.b, end, m.receive)
 		}
 	case kindConfirm:
 		if index := in.u64(); !in.bad && current && m.active {
@@ -254,9 +239,9 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 		if current {
 			m.regroup()
 		}
-	case kindPause, kindPaused:
-		if current && m.active {
-			m.deliverPause(k, from, in.b)
+	case kindPart, kindSuffix, kindPause, kindPaused:
+		if in.bad = in.bad || len(in.b) < fixedSize[k]; !in.bad && nonce == m.nonce {
+			m.agreed.deliver(k, from, place, in)
 		}
 	case kindRetire:
 		if m.retiring[from] = true; len(in.b) > 0 && in.u64() == 1 {
@@ -270,18 +255,14 @@ func (m *Machine) deliverSession(k kind, from Member, place uint64, in *reader) 
 	case kindResume:
 		m.unknownLeases = m.unknownLeases && !current
 	default:
-		return errMessage
+		in.bad = true
 	}
-	if in.bad {
-		return errMessage
-	}
-	return nil
 }
 
 // holders returns the nodes that have the state. If staying is set, it leaves out members that retire.
 func (m *Machine) holders(staying bool) (nodes []uint32) {
 	for _, member := range m.members {
-		silent := m.third && m.reports[member] == nil
+		silent := m.active && m.reports[member] == nil
 		if !silent && !slices.Contains(m.receivers, member) && (!staying || !m.retiring[member]) {
 			nodes = append(nodes, member.Node)
 		}

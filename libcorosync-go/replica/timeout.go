@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"maps"
 	"math/bits"
 	"slices"
 )
@@ -20,7 +19,7 @@ const (
 )
 
 // InRound reports whether a ring with quorum is between two sessions. The host calls [Machine.Timeout] at intervals meanwhile.
-func (m *Machine) InRound() bool { return m.options.Store != nil && m.phase == Asking && !m.frozen }
+func (m *Machine) InRound() bool { return m.own.skipsMembers() && m.phase == Asking && !m.frozen }
 
 // Timeout stops waiting for the members and the disks that the round can do without.
 func (m *Machine) Timeout() {
@@ -73,7 +72,7 @@ func (m *Machine) skipSuspects() {
 			return
 		}
 	}
-	if m.skipping = m.makePlan(true).lenient; m.skipping {
+	if m.skipping = (protocol3{m}).makePlan().lenient; m.skipping {
 		m.host.Send(appendList(message(kindSkip, m.nonce), silent))
 	}
 }
@@ -92,22 +91,6 @@ func (m *Machine) skip(silent []uint64, place uint64) {
 	}
 	if len(reports) > 0 {
 		m.reports = reports
-		m.elect(place)
-	}
-}
-
-// noteProtocol takes any report, also a late one. If a round has ended without a member of an earlier release, because its
-// process ID has been used before, the round is repeated.
-func (m *Machine) noteProtocol(from Member, nonce uint64, r *report) {
-	if m.peers[from] == 0 {
-		maps.DeleteFunc(m.peers, func(o Member, _ responsiveness) bool { return o.Node == from.Node && !slices.Contains(m.members, o) })
-	}
-	if r != nil && r.is(flagPositions) {
-		m.peers[from] = responding
-		return
-	}
-	delete(m.peers, from)
-	if m.third && m.plan != nil && nonce == m.nonce {
-		m.retry()
+		m.negotiate(place)
 	}
 }

@@ -21,12 +21,9 @@ type outflow struct {
 
 // beginTransfer sends the history as it was at the round. Changes go on meanwhile, and the receivers buffer them.
 func (m *Machine) beginTransfer() {
-	needsImage := true
-	if m.third {
-		var suffix io.Reader
-		if suffix, needsImage = m.suffix(); suffix != nil {
-			m.outgoing = append(m.outgoing, outflow{kindSuffix, suffix})
-		}
+	suffix, needsImage := m.agreed.suffix()
+	if suffix != nil {
+		m.outgoing = append(m.outgoing, outflow{kindSuffix, suffix})
 	}
 	if needsImage {
 		image, err := m.image(m.old)
@@ -60,17 +57,14 @@ func (m *Machine) sendChunk() {
 }
 
 // chunk takes a part of a stream. In its last part, end counts this stream and those that follow.
-func (m *Machine) chunk(k kind, b []byte, end uint64) {
+func (m *Machine) chunk(b []byte, end uint64, receive func(io.Reader) error) {
 	m.sendChunk()
 	if m.needs && m.reports[m.self] != nil && m.failure == nil {
 		m.received += uint64(len(b))
 		if m.incoming = append(m.incoming, m.keep(b)); end != 0 {
 			incoming := io.MultiReader(m.incoming...) // it lets go of each chunk that has been read
-			if m.incoming = nil; k == kindSuffix {
-				m.failure = m.receiveSuffix(incoming)
-			} else {
-				m.failure = m.receive(incoming)
-			}
+			m.incoming = nil
+			m.failure = receive(incoming)
 		}
 	}
 	if end == 1 {
@@ -82,11 +76,11 @@ func (m *Machine) chunk(k kind, b []byte, end uint64) {
 // receive replaces this member's history by the one that has arrived.
 func (m *Machine) receive(incoming io.Reader) error {
 	h, err := readImage(incoming)
-	if err == nil {
-		err = m.keepDiverged(&h)
-	}
 	if err != nil {
 		return err
+	}
+	if err := m.own.keepDiverged(&h); err != nil {
+		return fmt.Errorf("saving the diverged history: %w", err)
 	}
 	m.abandon()
 	m.detached = m.options.Log != nil
@@ -95,6 +89,20 @@ func (m *Machine) receive(incoming io.Reader) error {
 	}
 	m.caughtUp()
 	return m.failure
+}
+
+// reliedOn reports whether clients of this member have a part in the history up to the round.
+func (m *Machine) reliedOn() bool {
+	return m.served || slices.ContainsFunc(m.held[:m.old], func(e entry) bool { return e.by == m.self })
+}
+
+// abandon drops the events from before the round, and tells the clients that have relied on this history.
+func (m *Machine) abandon() {
+	lost := m.reliedOn()
+	m.forget(m.old)
+	if m.served, m.lastImport = false, 0; lost {
+		m.host.Lost()
+	}
 }
 
 // caughtUp lets a receiver take part in the session.
@@ -106,8 +114,8 @@ func (m *Machine) caughtUp() {
 		k.holds--
 	}
 	m.logMark(k, 0)
-	m.phase, m.behind = Running, m.options.Store != nil && !m.options.Ephemeral
-	m.place()
+	m.phase, m.behind = Running, !m.options.Ephemeral
+	m.own.place()
 	m.rewriteLog()
 	m.holdHistory()
 	if m.confirmed == nil {
@@ -119,8 +127,5 @@ func (m *Machine) caughtUp() {
 // is the number of bytes that it has been sent in this session.
 func (m *Machine) Transfer() (complete bool, received uint64) {
 	complete = m.Serving() && !m.needs && !slices.Contains(m.receivers, m.self) && (m.options.Log == nil || !m.detached)
-	if m.third && !m.options.Ephemeral && m.plan != nil {
-		complete = complete && slices.Contains(m.plan.session.Voters, m.self.Node)
-	}
-	return complete, m.received
+	return complete && (m.plan == nil || m.agreed.countsAsCopy()), m.received
 }

@@ -57,8 +57,11 @@ func (m *Machine) Pending() (log, store uint64) {
 	return log, store
 }
 
-// reloadRecord reads what another process of this node may have accepted before this one was in the group.
-func (m *Machine) reloadRecord() {
+// joining reads what another process of this node may have accepted before this one was in the group.
+func (m protocol3) joining() {
+	if m.options.Ephemeral {
+		return
+	}
 	v := &m.voting
 	v.loading = true
 	v.expect(func(loaded Record) {
@@ -71,8 +74,13 @@ func (m *Machine) reloadRecord() {
 	m.options.Store.Load()
 }
 
+func (m protocol3) writeRecord(r Record) {
+	m.voting.merge(r)
+	m.saveRecord()
+}
+
 // saveRecord keeps at most one write pending, however long the disk hangs.
-func (m *Machine) saveRecord() {
+func (m protocol3) saveRecord() {
 	v := &m.voting
 	if v.dirty = v.saving; v.dirty {
 		return
@@ -88,10 +96,10 @@ func (m *Machine) saveRecord() {
 }
 
 // recordRepair notes on disk that the copy is this node's own and complete, once the log has the history of a primary.
-func (m *Machine) recordRepair() {
+func (m protocol3) recordRepair() {
 	v, o := &m.voting, &m.options
 	suspect := v.record.Damaged || v.record.Node != m.self.Node || v.record.Cluster != o.Cluster || v.record.UUID != o.UUID
-	if o.Store != nil && suspect && !v.damaged && !v.moved && m.synced() {
+	if suspect && !v.damaged && !v.moved && m.synced() {
 		v.record.Damaged, v.record.Node, v.record.Cluster, v.record.UUID = false, m.self.Node, o.Cluster, o.UUID
 		m.saveRecord()
 	}

@@ -39,6 +39,9 @@ const (
 // kindBarrier has a number, and concerns only its sender; see barrier. It is valid under each protocol.
 const kindBarrier kind = 0x40
 
+// fixedSize is the number of bytes that must follow the nonce, for the messages that only one protocol parses.
+var fixedSize = map[kind]int{kindPart: 2 * 8, kindSuffix: 8}
+
 // isEvent reports a kind of message that has a place in the history.
 func (k kind) isEvent() bool { return k == kindChange || k == kindGone || k == kindAdopt }
 
