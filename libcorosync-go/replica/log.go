@@ -3,8 +3,6 @@ package replica
 import (
 	"errors"
 	"io"
-	"maps"
-	"slices"
 )
 
 // The first number of a log record.
@@ -222,16 +220,6 @@ func (m *Machine) Replay(record []byte) error {
 		return errRecord
 	}
 	return nil
-}
-
-// owners returns the members that have clients in the state or in the events.
-func (m *Machine) owners(events []entry) []Member {
-	owners := slices.Collect(maps.Values(m.clients))
-	for i := range events {
-		owners = append(owners, events[i].by)
-	}
-	slices.SortFunc(owners, Member.compare)
-	return slices.Compact(owners)
 }
 
 // Recovered ends the recovery. The clients in the recovered state count as gone.

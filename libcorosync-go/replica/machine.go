@@ -3,7 +3,6 @@ package replica
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 )
 
@@ -91,9 +90,9 @@ type entry struct {
 
 // Machine is the protocol of one member. Use [NewWith].
 type Machine struct {
-	self  Member
-	state State
-	host  Host
+	self Member
+	host Host
+	application
 
 	own    memberProtocol
 	agreed roundProtocol // of the last complete round
@@ -111,11 +110,10 @@ type Machine struct {
 
 	// The state, and the entries in held, in this order, are the history. The first old entries came
 	// before the last change of the membership; stamp covers these.
-	stamp   Stamp
-	held    []entry
-	bytes   int // of the changes in held
-	old     int
-	clients map[Client]Member // those that have made changes, and through whom
+	stamp Stamp
+	held  []entry
+	bytes int // of the changes in held
+	old   int
 	// epoch is the last ring with quorum in which this history went on.
 	ring, epoch uint64
 	claimed     bool // this member has told the others that this ring has quorum
@@ -144,7 +142,7 @@ type Machine struct {
 // New returns a member with an empty state that speaks only protocol 1. Under that protocol the last ring with quorum
 // wins even if its state is stale or empty, so overlapping faults can lose acknowledged changes. Prefer [NewWith].
 func New(self Member, state State, host Host) *Machine {
-	m := &Machine{self: self, state: state, host: host, clients: make(map[Client]Member)}
+	m := &Machine{self: self, host: host, application: application{state, make(map[Client]Member)}}
 	m.own, m.agreed = m.ownProtocol(), beforeFirstRound{newProtocol1(m)}
 	m.retiring, m.peers = make(map[Member]bool), make(map[Member]responsiveness)
 	return m
@@ -482,10 +480,6 @@ func (m *Machine) advanceTip() {
 	} else if m.replaying != 0 {
 		m.tip = m.replaying
 	}
-}
-
-func (m *Machine) sortedClients() []Client {
-	return slices.SortedFunc(maps.Keys(m.clients), Client.Compare)
 }
 
 // Compare orders clients by node, then by number.

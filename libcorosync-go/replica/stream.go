@@ -17,13 +17,13 @@ type Streamer interface {
 }
 
 // stream is snapshot as a stream.
-func (m *Machine) stream() (io.Reader, error) {
-	if s, ok := m.state.(Streamer); ok {
+func (a *application) stream() (io.Reader, error) {
+	if s, ok := a.state.(Streamer); ok {
 		state, err := s.Snapshot()
-		return io.MultiReader(bytes.NewReader(m.envelope()), state), err
+		return io.MultiReader(bytes.NewReader(a.envelope()), state), err
 	}
-	state, err := m.state.Save()
-	return io.MultiReader(bytes.NewReader(m.envelope()), bytes.NewReader(state)), err
+	state, err := a.state.Save()
+	return io.MultiReader(bytes.NewReader(a.envelope()), bytes.NewReader(state)), err
 }
 
 // restoreStream is restore from a stream.
