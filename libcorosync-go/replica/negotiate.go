@@ -56,7 +56,7 @@ func (m *Machine) deliverReport(from Member, place, nonce uint64, in *reader) {
 		return
 	}
 	m.noteProtocol(from, nonce, more)
-	if nonce != m.nonce || m.phase != Asking || m.plan != nil || !slices.Contains(m.members, from) {
+	if nonce != m.nonce || nonce == 0 || m.phase != Asking || m.plan != nil || !slices.Contains(m.members, from) {
 		return
 	}
 	if m.heres[from] = h; more != nil {

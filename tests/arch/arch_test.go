@@ -52,7 +52,7 @@ var layers = []struct {
 	{paths: []string{"lcr/internal", "lcr/pluginhost", "lcr/fencehost", "lcr/fenceconf", "lcr/lockjob", "lcr/cmd"}, among: true},
 	{paths: []string{"libcorosync-go/core", "libcorosync-go/cmd"}, among: true},
 
-	{paths: []string{"daemon/logsys", "daemon/clock"}},
+	{paths: []string{"daemon/logsys", "daemon/clock", "daemon/internal/tuning"}},
 	{paths: []string{"daemon/internal/process"}},
 	{paths: []string{"daemon/loop"}, among: true},
 	{paths: []string{"daemon/net"}, among: true},
@@ -62,8 +62,11 @@ var layers = []struct {
 	{paths: []string{"daemon/internal/conf/api", "daemon/internal/conf/editor", "daemon/internal/network/nozzleconf", "daemon/internal/conf/servicefile"}},
 	{paths: []string{"daemon/internal/conf/lint", "daemon/internal/conf/convert"}},
 	{paths: []string{"daemon/internal/network/incarnation"}},
+	{paths: []string{"daemon/totem"}}, // only types
+	{paths: []string{"daemon/internal/pathmon"}},
 	{paths: []string{"daemon/knet"}, among: true},
-	{paths: []string{"daemon/totem"}, among: true},
+	{paths: []string{"daemon/totem/seq", "daemon/totem/wire", "daemon/totem/earshot", "daemon/totem/internal", "daemon/totem/srp", "daemon/totem/pg",
+		"daemon/totem/transport", "daemon/totem/driver"}, among: true},
 	{paths: []string{"daemon/internal/network/egress", "daemon/internal/conf/readonly"}},
 	{paths: []string{"daemon/internal/conf/nodestate", "daemon/internal/conf/storage", "daemon/internal/conf/assess"}},
 	{paths: []string{"daemon/internal/conf/transaction"}},
@@ -112,7 +115,7 @@ var pure = []string{
 	"libcorosync-go/cabi", "libcorosync-go/ipcmsg", "libcorosync-go/replica", "libcorosync-go/component/hostio/member", "libcorosync-go/component/internal/audit",
 	"libcorosync-go/component/internal/room", "libcorosync-go/component/hostio/pack", "lcr/internal/saf/stream", "lcr/internal/saf/clm", "lcr/internal/saf/ckpt", "lcr/internal/saf/evt", "lcr/internal/saf/lck", "lcr/internal/saf/msg", "lcr/internal/saf/amf", "lcr/internal/saf/tmr",
 	"daemon/totem", "daemon/totem/seq", "daemon/totem/wire", "daemon/totem/srp", "daemon/totem/pg", "daemon/syncengine",
-	"daemon/totem/internal/sequencer", "daemon/totem/internal/route",
+	"daemon/totem/internal/sequencer", "daemon/totem/internal/route", "daemon/internal/pathmon", "daemon/internal/tuning",
 	"daemon/totem/internal/detector", "daemon/knet/internal/relay", "daemon/internal/network/incarnation",
 	"tests/history", "tests/internal/faults", "daemon/lab/fault", "lcr/fencecore", "libcorosync-go/component/hostio/kvstore",
 }

@@ -100,10 +100,10 @@ func (m *Monitor) Begin(now clock.Instant) {
 	}
 	for _, id := range peers {
 		p := m.Path(id)
+		p.Sending(now)
 		if _, probed := slices.BinarySearch(m.peers, id); !probed {
 			p.Restart()
 		}
-		p.Sending(now)
 		m.paths[id] = p
 	}
 	m.peers, m.round = peers, (m.round+1)%roundIDs

@@ -1,6 +1,9 @@
 package pathmon
 
 import (
+	"fmt"
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
@@ -10,7 +13,8 @@ type Path struct {
 	RTT RTT
 	History
 
-	sentAt [Slots]clock.Instant
+	sentAt      [Slots]clock.Instant
+	restartedAt clock.Instant
 }
 
 // SentAt returns the time of the slot of some probes ago, or 0.
@@ -78,8 +82,26 @@ func (p *Path) Loss() int {
 	return 100 * lost / (lost + p.Arrived.Count())
 }
 
+// Silence returns the time from the first probe after an instant until now, or 0 while none of those has a response.
+func (p *Path) Silence(from, now clock.Instant) time.Duration {
+	if slots := p.Since(from); p.Arrived&slots != 0 {
+		return max(now.Sub(p.sentAt[slots.Span()-1]), 1)
+	}
+	return 0
+}
+
+// Describe sums up the probes since the estimate of the round trip began.
+func (p *Path) Describe(now clock.Instant) string {
+	slots := p.Since(p.restartedAt)
+	lost, arrived := (p.Lost(now) & slots).Count(), (p.Arrived & slots).Count()
+	if arrived == 0 {
+		return fmt.Sprintf("all %d probes lost", lost)
+	}
+	return fmt.Sprintf("%d of %d probes lost, round trip %.1f ms", lost, lost+arrived, p.RTT.Smoothed.Seconds()*1000)
+}
+
 // Down forgets the probes since the last response. They belong to an outage, and say nothing about the path's quality.
 func (p *Path) Down() { p.Sent &^= Latest((^p.Arrived).Run()) }
 
-// Restart makes the next sample the first of a new estimate, because the path may have changed since the last.
-func (p *Path) Restart() { p.RTT.sampledAt = 0 }
+// Restart begins a new estimate with the latest slot, because the path may have changed.
+func (p *Path) Restart() { p.RTT.sampledAt, p.restartedAt = 0, p.sentAt[0] }

@@ -201,10 +201,12 @@ type Detection struct {
 	WithoutSilence []totem.NodeID
 	// Stall is how long delivery has been stalled, even if tokens still pass.
 	Stall time.Duration
+	// Evidence has what the probes showed of the nodes that this one has quarantined.
+	Evidence map[totem.NodeID]string
 }
 
 // Detection returns the state of the failure detector.
 func (m *Machine) Detection() Detection {
 	d := &m.detector
-	return Detection{d.Probations(m.now), d.Isolated(), d.Terms().Applied, d.WithoutOffer(), d.Stall(m.now)}
+	return Detection{d.Probations(m.now), d.Isolated(), d.Terms().Applied, d.WithoutOffer(), d.Stall(m.now), d.Evidence()}
 }

@@ -29,8 +29,14 @@ func examineQuarantine(cfg *config.Config, d srp.Detection) []finding {
 	if len(nodes) == 0 {
 		return nil
 	}
+	evidence := ""
+	for _, id := range nodes {
+		if text := d.Evidence[id]; text != "" {
+			evidence += " " + nodeName(cfg, uint32(id)) + ": " + text + "."
+		}
+	}
 	return []finding{{"quarantined", "quarantined for stalling delivery: " + nodeNames(cfg, nodes),
-		"It held up the ring for token + consensus, or repeatedly for longer than token. It has no quorum, and may be fenced.",
+		"It held up the ring for token + consensus, or repeatedly for longer than token. It has no quorum, and may be fenced." + evidence,
 		"Look for packet loss, a flapping link or overload there. It rejoins within seconds of the repair, " +
 			"or after a longer probation from its third eviction in a row. Do not lower its expected votes."}}
 }

@@ -95,7 +95,7 @@ func (f *fact) sentence(name func(uint32) string) string {
 	case factRemoved:
 		return fmt.Sprintf("A reload removed %s from the nodelist of %s.", node, peer)
 	case factQuarantined:
-		return node + " was quarantined, because it kept stalling delivery."
+		return node + " was quarantined, because it kept stalling delivery" + detail(f.Text) + "."
 	case factDied:
 		return "The daemon of " + node + " ended without shutting down, and its host kept running."
 	case factRebooted:

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -94,10 +95,7 @@ func (r *Recorder) followGap(g *gap) {
 	}
 	for peer, waited := range g.waited {
 		// The detector's probes from just before count too, because the next round may follow the end of the fault.
-		p := m.Path(peer)
-		if slots := p.Since(g.began.Add(-m.Interval)); waited == 0 && p.Arrived&slots != 0 {
-			g.waited[peer] = max(now.Sub(p.SentAt(slots.Span()-1)), 1)
-		}
+		g.waited[peer] = cmp.Or(waited, m.Path(peer).Silence(g.began.Add(-m.Interval), now))
 	}
 	if g.ended == 0 || now.Sub(g.ended) < max(tuning.ProbeAfter, 2*m.Interval) {
 		r.gaps.wake(now.Add(gapStep()))

@@ -18,7 +18,7 @@ func (r *Recorder) quarantined(rec *record) (facts []fact) {
 	}
 	for _, d := range rec.Left {
 		if _, ok := state.Quarantined[totem.NodeID(d.Node)]; ok {
-			facts = append(facts, fact{Kind: factQuarantined, Node: d.Node})
+			facts = append(facts, fact{Kind: factQuarantined, Node: d.Node, Text: state.Evidence[totem.NodeID(d.Node)]})
 		}
 	}
 	return facts

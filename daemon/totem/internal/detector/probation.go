@@ -40,6 +40,8 @@ type record struct {
 	probation time.Duration `handover:"probation"`
 	until     clock.Instant `handover:"until"`
 	seenAt    clock.Instant `handover:"seenAt"` // the last reply during it
+	// evidence is what the probes showed when it began. The log, the status and the incident quote it.
+	evidence string `handover:"-"`
 
 	// A rollback to release 0.4.0 requires these.
 	Debt   time.Duration `handover:"debt"`
@@ -113,6 +115,15 @@ func (d *Detector) Probations(now clock.Instant) map[totem.NodeID]time.Duration 
 	return left
 }
 
+// Evidence returns what the probes showed of the nodes that this one has put on probation.
+func (d *Detector) Evidence() map[totem.NodeID]string {
+	evidence := map[totem.NodeID]string{}
+	for _, id := range d.quarantine.onProbation() {
+		evidence[id] = d.quarantine.find(id).evidence
+	}
+	return evidence
+}
+
 // dispensable reports whether some of the candidates may be quarantined.
 func (d *Detector) dispensable(candidates, nodes []totem.NodeID) bool {
 	return !d.cfg.NoQuarantine && d.quorateWithout(candidates, nodes)
@@ -140,8 +151,9 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 		r.probation = pathmon.Backoff{First: d.cfg.detection(), Longest: d.cfg.longestProbation()}.Nth(earlier - tuning.ToleratedFailures)
 	}
 	r.until, r.seenAt = now.Add(r.probation), now
-	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery. It is readmitted after responding reliably for %d ms, "+
-		"or when it restarts.", r.id, r.probation.Milliseconds())
+	r.evidence = d.Monitor.Path(r.id).Describe(now)
+	d.cfg.Logf("Quarantining node %d: it keeps stalling delivery (%s). It is readmitted after responding reliably for %d ms, "+
+		"or when it restarts.", r.id, r.evidence, r.probation.Milliseconds())
 }
 
 // countEvictions follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
