@@ -156,6 +156,20 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 		"or when it restarts.", r.id, r.evidence, r.probation.Milliseconds())
 }
 
+// Silenced takes the candidates that silence_timeout declares failed. That is a failure, although the token timeout has not passed.
+func (d *Detector) Silenced(now clock.Instant, candidates, failed []totem.NodeID) {
+	if !d.quorateWithout(candidates, failed) {
+		return
+	}
+	for _, id := range failed {
+		r := d.quarantine.record(now, id)
+		r.blame(now, d.Suspicion.since)
+		if r.countFailure(&d.cfg, now, d.Suspicion.since); r.failures > tuning.ToleratedFailures {
+			d.impose(now, r, candidates)
+		}
+	}
+}
+
 // countEvictions follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
 func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.NodeID) {
 	// A merge cannot succeed with a ring that has a quarantined node. Two such nodes would relapse in turn, for ever.
