@@ -34,7 +34,8 @@ func (d *Driver) asStop(leave []byte) []byte {
 
 // asFailure turns a LEAVE into the frame for the crash notifier; see [wire.Departure]. It is nil while that is off.
 func (d *Driver) asFailure(leave []byte) []byte {
-	if d.will.off {
+	// A node that is alone has nobody to notify. It may be a clone, whose LEAVE would make C nodes evict the original.
+	if d.will.off || len(d.machine.Members()) == 1 {
 		return nil
 	}
 	var j wire.Join

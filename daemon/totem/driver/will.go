@@ -30,7 +30,7 @@ func (d *Driver) bequeath() {
 	}
 	w.ring = ring
 	w.scratch = d.machine.AppendLeave(w.scratch[:0])
-	if bytes.Equal(w.scratch, w.frame) {
+	if ring.Rep == 0 && bytes.Equal(w.scratch, w.frame) {
 		return
 	}
 	w.frame, w.scratch = w.scratch, w.frame
