@@ -39,17 +39,17 @@ const (
 // run is what is known of one incarnation.
 type run struct {
 	id       ID            `handover:"id"`
-	first    clock.Instant `handover:"-"` // its first packet
-	last     clock.Instant `handover:"-"`
-	proved   clock.Instant `handover:"-"` // when the last challenge that it responded to was sent
-	leading  clock.Instant `handover:"-"` // since when it responds and the current one does not
-	rejected clock.Instant `handover:"-"` // since when its packets are dropped
+	first    clock.Instant `handover:"first,optional"` // its first packet
+	last     clock.Instant `handover:"last,optional"`
+	proved   clock.Instant `handover:"proved,optional"`   // when the last challenge that it responded to was sent
+	leading  clock.Instant `handover:"leading,optional"`  // since when it responds and the current one does not
+	rejected clock.Instant `handover:"rejected,optional"` // since when its packets are dropped
 }
 
 // Peer tracks the incarnations of one node. The zero value accepts the first that it sees.
 type Peer struct {
 	current     run           `handover:"current"`
-	rivals      []run         `handover:"-"`
+	rivals      []run         `handover:"rivals,optional"`
 	challenged  clock.Instant `handover:"-"`
 	duplicate   netip.Addr    `handover:"-"`
 	duplicateAt clock.Instant `handover:"-"`
