@@ -1,10 +1,9 @@
 # The test targets; included by the Makefile. docs/testing.md describes the tiers.
 
 FUZZTIME   ?= 10s
-SIM_MODES  := PARTIAL GUARDIANS ADMIN REPLACE SAFE LASTING SERVICES KV RACES SITES
 # Each step is the arguments of one make.
 LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
-export SEEDS SEED FIRST LOG DURATION
+export WITH SEEDS SEED FIRST LOG DURATION
 
 # $(call run,TAGS,ARGUMENTS) is go test with a summary. Tests mostly wait, so many run at once; the harness limits the load.
 # ARGS has further flags for go test. With SKIPS=file, a skip that the file does not list is a failure.
@@ -80,11 +79,11 @@ fuzz: ## each fuzz target for FUZZTIME: one number and unit, as in 10s (the defa
 	  done; done; if [ -n "$$failed" ]; then echo "fuzz: failed:$$failed"; exit 1; fi
 
 sim: SEEDS := $(or $(SEEDS),2000)
-sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; PARTIAL=1: long partial partitions; GUARDIANS=1: crash notifiers; ADMIN=1: configuration changes; REPLACE=1: live upgrades; SAFE=1: safe messages; LASTING=1: evictions and commits under lasting and passing faults; SERVICES=1: replicated services, disks, leases and fencing; KV=1: linearizability of the key-value service; RACES=1: fence races of two nodes; SITES=1: distant sites and token shortcuts)
+sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or replay SEED=x or PLAN=file with its log (LOG=debug: include daemon logs; WITH="lasting silence": only plans with these options of docs/simulation.md)
 	$(if $(PLAN),PLAN=$(abspath $(PLAN))) $(GO) test -count=1 -timeout 0 -tags system -v -run 'TestSim$$' ./tests/sim
 
-sim-modes: ## SEEDS (default 5000) simulated clusters in each mode
-	@for mode in '' $(SIM_MODES:%=%=1); do $(MAKE) sim $$mode SEEDS=$(or $(SEEDS),5000) || exit 1; done
+sim-modes: ## make sim with 20,000 SEEDS, in which each pair of options occurs 100 times
+	$(MAKE) sim SEEDS=$(or $(SEEDS),20000)
 
 sim-config: ## configuration transactions under faults: ten in each of SEEDS (default 1000) simulated clusters, or replay SEED=x
 	SEEDS=$(or $(SEEDS),1000) $(GO) test -count=1 -timeout 0 -v -run 'TestSearch$$' ./daemon/internal/conf/transaction

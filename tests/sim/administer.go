@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -11,23 +10,32 @@ import (
 	"github.com/corosync-go/corosync/tests/history"
 )
 
-// NewAdministeredPlan is a plan of NewPlan in which somebody changes the links, the key and the list of nodes while all else goes wrong.
-func NewAdministeredPlan(seed uint64) Plan {
-	p := NewPlan(seed)
-	r := rand.New(rand.NewPCG(seed, 0x61646d696e))
-	if r.IntN(4) > 0 {
-		p.Transport, p.Links, p.Key = "knet", 1+r.IntN(maxLinks), r.IntN(keys)
-		p.Faults["change links"], p.Faults["change key"] = 3*r.Float64(), 3*r.Float64()
+// changes adds configuration changes to the random faults. Not all nodes receive them.
+func (d *draw) changes() {
+	if !d.has("admin") {
+		return
 	}
-	if r.IntN(2) == 0 {
-		p.Faults["remove node"] = 3 * r.Float64()
-		// Their rules would depend on who has read which file.
-		p.WaitForAll, p.AutoTieBreaker, p.TwoNode, p.LastManStandingMs, p.Expected = false, false, false, 0, 0
+	if d.p.Faults["reload"] = 1; d.has("knet") {
+		d.p.Faults["change links"], d.p.Faults["change key"] = 3*d.Float64(), 3*d.Float64()
 	}
-	if r.IntN(4) == 0 {
-		p.ReplaceEvery = 300 * time.Millisecond
+	// The rules of other quorum options would depend on which node has read which file.
+	if d.has("majority") && d.has("service=none") && (d.oneIn(2) || !d.has("knet")) {
+		d.p.Faults["remove node"] = 3 * d.Float64()
 	}
-	return p
+}
+
+// harmlessChanges adds reloads to a story with time limits. They may add a link, which does not cut off a node that misses them.
+func (d *draw) harmlessChanges() {
+	if !d.has("admin") {
+		return
+	}
+	for range 1 + d.IntN(3) {
+		f := Fault{At: upTo(d.Rand, d.p.Trouble), Kind: "reload", Node: 1 + d.IntN(d.p.Nodes), Part: 1}
+		if d.has("knet") && d.oneIn(2) {
+			f = Fault{At: f.At, Kind: "change links", Node: f.Node, Link: 1, Count: maxLinks}
+		}
+		d.p.Story = append(d.p.Story, f)
+	}
 }
 
 // keys is how many keys there are, with none as one of them.

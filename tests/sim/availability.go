@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -13,53 +12,69 @@ import (
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
-// NewLastingPlan stands for the scenario that a seed draws from the catalogue of lasting and passing faults.
-func NewLastingPlan(seed uint64) Plan { return Plan{Seed: seed, Lasting: true} }
-
 // availability is the worst that a healthy node has seen while the faults lasted.
 type availability struct {
 	faults.Gaps
 	lostQuorum, evicted bool
 	score               clients.Score // of the whole run
 	run                 clients.Run
+	unbounded           bool // the contract does not limit the stalls
 }
 
 // scenarioPlan returns the cluster of a scenario.
 func scenarioPlan(s faults.Scenario) Plan {
 	delay := between(rand.New(rand.NewPCG(s.Seed, 0x6c617374)), 100*time.Microsecond, 4*time.Millisecond)
-	return Plan{
-		Seed: s.Seed, Lasting: true, Nodes: s.Nodes, Transport: s.Transport, CRules: s.CNodes, ColdStart: true,
+	p := Plan{
+		Seed: s.Seed, Nodes: s.Nodes, Transport: s.Transport, CRules: s.CNodes, ColdStart: true,
 		TokenMs: []int{int(s.TokenTimeout().Milliseconds())}, Calm: simnet.Conditions{Delay: delay, Jitter: delay / 4},
-		SpyEvery: 2 * time.Second, Story: []Fault{}, Votes: s.Votes, DeviceVotes: s.DeviceVotes(), AutoTieBreaker: s.TieBreaker,
+		SpyEvery: 2 * time.Second, Story: []Fault{}, Votes: s.Votes, Device: s.Device, DeviceVotes: s.DeviceVotes(), AutoTieBreaker: s.TieBreaker,
 	}
+	p.setFaults(s)
+	return p
 }
 
 // runScenario checks the rules of package contract, and all other properties.
 func runScenario(s faults.Scenario, opt Options) (*Result, availability) {
-	c := New(s.Seed, scenarioPlan(s), opt)
-	c.log(nil, "scenario", "%v", s)
+	r := New(s.Seed, scenarioPlan(s), opt).runScenario()
+	return r, r.availability
+}
+
+func (c *Cluster) runScenario() *Result {
 	c.Start()
+	c.Clients()
+	if finish := c.playScenario(); finish != nil {
+		c.Heal()
+		c.run(2 * time.Second) // the longest queues drain
+		c.Settle()
+		finish()
+	}
+	return c.Judge()
+}
+
+// playScenario applies the faults of Plan.During, unless the ring does not form. Call finish once the cluster has recovered.
+func (c *Cluster) playScenario() (finish func()) {
+	s := c.Plan.scenario()
+	c.log(nil, "scenario", "%v", s)
+	c.applies(checkAvailability, exemption{true, "the run ends early"})
 	if !c.runUntil(c.bound(), c.formed) {
 		c.violate("liveness", "the cluster does not form: %s", c.states())
-		return c.Judge(), availability{}
+		return nil
 	}
-	if s.Device != "" {
-		c.startQnetd(s.Device)
-	}
+	c.startQnetd(s.Device)
 	traffic := c.startTraffic(s.Traffic)
 	c.run(c.exp(time.Second))
+	c.Trouble()
 	run := c.playEpisodes(s, traffic)
-	a := measureAvailability(s, traffic, run.From)
-	c.Heal()
-	c.run(2 * time.Second) // the longest queues drain
-	c.Settle()
-	c.drain(s.TokenTimeout())
-	for _, k := range traffic {
-		run.Traces = append(run.Traces, k.finishTrace())
+	c.availability = measureAvailability(s, traffic, run.From)
+	return func() {
+		c.drain(s.TokenTimeout())
+		for _, k := range traffic {
+			run.Traces = append(run.Traces, k.finishTrace())
+		}
+		s.Pinned = !c.Plan.Impostor && len(s.Faults) == 1 // while the original is unreachable, the clone passes for its restart
+		c.availability.run = run
+		c.availability.score = c.checkContract(s, run, slices.ContainsFunc(traffic, func(k *trafficClient) bool { return k.conn.gone }))
 	}
-	s.Pinned = !c.Plan.Impostor && len(s.Faults) == 1 // while the original is unreachable, the clone passes for its restart
-	a.run, a.score = run, c.checkContract(s, run)
-	return c.Judge(), a
 }
 
 // playEpisodes applies the faults, and returns a run without its traces.
@@ -87,53 +102,38 @@ func (c *Cluster) playEpisodes(s faults.Scenario, traffic []*trafficClient) clie
 	return clients.Run{From: from, To: c.elapsed()}
 }
 
-func (c *Cluster) checkContract(s faults.Scenario, run clients.Run) clients.Score {
-	if c.stormed {
+func (c *Cluster) checkContract(s faults.Scenario, run clients.Run, poweredOff bool) clients.Score {
+	fenced := exemption{poweredOff, "the fencing service powers a node off, which ends its trace"}
+	impostor, bounded := exemption{contract.Impostor(s), "a clone takes a member's address"}, contract.BoundsStalls(s)
+	c.applies(checkEvictions, fenced, impostor)
+	c.applies(checkCommits, fenced, impostor, exemption{s.Shrinking, "an option of votequorum permits two quorate partitions"})
+	if !c.applies(checkAvailability, fenced) {
 		return clients.Score{}
 	}
 	score, violations := contract.Check(s, run)
 	c.log(nil, "score", "%v", score)
-	if len(violations) > 0 && c.Plan.Impostor && len(s.CNodes) > 0 && !worseThanC(s, score) {
+	if len(violations) > 0 && c.Plan.Impostor && len(s.CNodes) > 0 && !c.worseThanC(score) {
 		c.excused["contract"]++
 		violations = nil
 	}
 	for _, v := range violations {
 		c.violate(v.Rule, "%s | %v | %v", v.Text, s, score)
 	}
-	if contract.HealthyMajority(s) {
-		c.faults["availability checked"]++
+	if c.availability.unbounded = !bounded; bounded {
+		c.faults["availability: runs with a bound"]++
 	}
 	c.faults["score: commits lost"] += score.Lost
 	c.faults["score: lost in the last pass"] += score.LastPass
 	c.faults["score: two owners"] += score.Owners.Len()
-	if score.Lost > 0 || score.Owners != 0 { // the contract permits some, as upstream's rules do
-		c.faults[fmt.Sprintf("score: loss or two owners, seed %d", s.Seed)]++
-	}
 	c.faults["score: hosts reset"] += score.Resets.Hosts().Len()
 	return score
-}
-
-// worseThanC repeats a mixed scenario with C's rules on all nodes, which are the only measure once a C node has taken a clone
-// for a member. It ignores the time stalled.
-func worseThanC(s faults.Scenario, score clients.Score) bool {
-	if len(s.CNodes) == s.Nodes {
-		return false
-	}
-	return slices.ContainsFunc(score.WorseThan(upstreamScore(s)), func(c clients.Criterion) bool { return c != clients.TimeStalled })
-}
-
-// upstreamScore plays a scenario with C's rules on all nodes.
-func upstreamScore(s faults.Scenario) clients.Score {
-	s.CNodes = slices.Sorted(slices.Values(slices.Concat(s.Healthy(), s.Faulty())))
-	_, upstream := runScenario(s, Options{LogLevel: -1})
-	return upstream.score
 }
 
 // drain waits until the messages that have piled up in the send queues are delivered. At the lowest pacing rate, a
 // large one takes more than a second.
 func (c *Cluster) drain(quiet time.Duration) {
-	for before := -1; c.whole && before != c.delivered; c.run(quiet) {
-		before = c.delivered
+	for before := -1; c.whole && before != c.delivered-c.deliveredToServices; c.run(quiet) {
+		before = c.delivered - c.deliveredToServices
 	}
 }
 

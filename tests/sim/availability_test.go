@@ -14,11 +14,6 @@ import (
 	"github.com/corosync-go/corosync/tests/seed"
 )
 
-func TestLastingFaults(t *testing.T) {
-	seeds := seedCount(100)
-	runSeeds(t, 1, seeds, lastingMode)
-}
-
 func TestRareLastingFaults(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"clone of a C node has used its knet numbers": 491,

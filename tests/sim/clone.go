@@ -41,7 +41,7 @@ func (c *Cluster) cloneAt(h *host, sameAddress bool, stored uint64) *host {
 func (c *episode) startClone(h *host, sameAddress bool) {
 	stored := h.stored
 	if c.Seed%4 >= 2 { // an image from before the first start
-		stored = 0
+		stored = c.Plan.StoredSeq
 	}
 	twin := c.cloneAt(h, sameAddress, stored)
 	c.Plan.Impostor = c.Plan.Impostor || sameAddress && h.cRules

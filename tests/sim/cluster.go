@@ -53,6 +53,7 @@ type Cluster struct {
 	Plan  Plan
 	opt   Options
 	rnd   *rand.Rand
+	drawn Plan // as it was before the run
 	files Plan // what the configuration files say now
 	world *simloop.World
 	net   wires
@@ -72,17 +73,20 @@ type Cluster struct {
 	complete bool
 	armed    []*trap
 
-	hash       uint64
-	faults     map[string]int
-	sent       int
-	delivered  int
-	violations []Violation
-	excused    map[string]int // broken by C's rules, by property
-	stormed    bool
+	hash         uint64
+	faults       map[string]int
+	sent         int
+	delivered    int
+	violations   []Violation
+	excused      map[string]int // broken by C's rules, by property
+	unjudged     map[string]string
+	stormed      bool
+	availability availability
 
-	configurations int
-	tokens         []int // longest token timeout that each node may have, milliseconds
-	healing        time.Duration
+	deliveredToServices int // which never stop sending
+	configurations      int
+	tokens              []int // longest token timeout that each node may have, milliseconds
+	healing             time.Duration
 }
 
 // Violation is a broken promise.
@@ -107,6 +111,10 @@ type Result struct {
 	Excused map[string]int
 	// Reached counts the rare paths of a service.
 	Reached map[string]int
+	// Unjudged has each checker that applies to the run, with the reason for which it has not judged all of it, or "".
+	Unjudged map[string]string
+
+	availability availability
 }
 
 // maxViolations bounds what one run reports.
@@ -160,8 +168,8 @@ func New(seed uint64, plan Plan, opt Options) *Cluster {
 		plan.Story = plan.story(seed)
 	}
 	c := &Cluster{
-		Seed: seed, Plan: plan, files: plan, opt: opt, rnd: rand.New(rand.NewPCG(seed, 0x73696d)), world: simloop.New(),
-		histories: map[string][]*history.Process{}, faults: map[string]int{}, excused: map[string]int{}, hash: seed,
+		Seed: seed, Plan: plan, drawn: plan, files: plan, opt: opt, rnd: rand.New(rand.NewPCG(seed, 0x73696d)), world: simloop.New(),
+		histories: map[string][]*history.Process{}, faults: map[string]int{}, excused: map[string]int{}, unjudged: map[string]string{}, hash: seed,
 	}
 	c.begin = c.world.Now()
 	c.tokens = slices.Clone(plan.TokenMs)
@@ -194,14 +202,25 @@ func Run(seed uint64, opt Options) *Result {
 // RunPlan makes the run of a plan.
 func RunPlan(plan Plan, opt Options) *Result {
 	if plan.Lasting {
-		r, _ := runScenario(faults.DrawAny(plan.Seed), opt)
-		return r
+		plan = scenarioPlan(faults.DrawAny(plan.Seed))
 	}
+	r := play(plan, opt)
+	if r.availability.unbounded && len(r.Violations) == 0 && len(plan.CRules) < plan.Nodes {
+		r.judgeByTwin(plan)
+	}
+	return r
+}
+
+func play(plan Plan, opt Options) *Result {
 	if plan.Service.State != "" {
 		return newServices(plan, opt).run()
 	}
 	c := New(plan.Seed, plan, opt)
+	if len(plan.During) > 0 {
+		return c.runScenario()
+	}
 	c.Start()
+	c.startQnetd(plan.Device)
 	c.Clients()
 	c.Trouble()
 	c.run(c.Plan.Trouble)
@@ -547,6 +566,7 @@ func (c *Cluster) result() *Result {
 	return &Result{
 		Seed: c.Seed, Plan: c.Plan, Hash: c.hash, Simulated: c.world.Now().Sub(c.begin), Faults: c.faults, Sent: c.sent,
 		Delivered: c.delivered, Rings: c.configurations, Healing: c.healing, Bound: c.bound(), Violations: c.violations, Excused: c.excused,
+		Unjudged: c.unjudged, availability: c.availability,
 	}
 }
 

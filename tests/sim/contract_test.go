@@ -158,7 +158,8 @@ func TestRareContractViolations(t *testing.T) {
 		"failing merges hide the ring of the majority":       9147,
 		"C nodes keep cutting a probation short":             700,
 	} {
-		for _, v := range RunPlan(NewLastingPlan(seed), Options{LogLevel: -1}).Violations {
+		r, _ := runScenario(faults.DrawAny(seed), Options{LogLevel: -1})
+		for _, v := range r.Violations {
 			t.Error(name, v)
 		}
 	}

@@ -8,15 +8,48 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// draw decides the details of the faults of a plan.
+// draw decides the details of a plan's options and faults.
 type draw struct {
 	*rand.Rand
-	p *Plan
+	p        *Plan
+	selected selection
+}
+
+// randomFaults overlaps faults of about half of the kinds, so that they meet in combinations that all kinds together would bury.
+// Runs are short, because most bugs need only a few membership changes.
+func (d *draw) randomFaults() {
+	p := d.p
+	if p.Service.State != "" {
+		d.serviceFaults()
+		d.changes()
+		return
+	}
+	p.Trouble = between(d.Rand, time.Second, 10*time.Second) / time.Duration(max(p.Nodes/3-1, 1))
+	p.FaultEvery, p.FaultFor = between(d.Rand, 100*time.Millisecond, 3*time.Second), between(d.Rand, 100*time.Millisecond, 5*time.Second)
+	if p.Distance > 0 { // a ring needs time to start its token shortcuts
+		p.FaultEvery = max(p.FaultEvery, 500*time.Millisecond)
+	}
+	for _, k := range kinds {
+		if k.weight > 0 {
+			d.swarm(k.weight, k.name)
+		}
+	}
+	p.OldDisk = d.oneIn(5)
+	d.changes()
+}
+
+// swarm enables about half of the kinds.
+func (d *draw) swarm(weight float64, names ...string) {
+	for _, name := range names {
+		if d.oneIn(2) {
+			d.p.Faults[name] += weight * (0.2 + d.Float64())
+		}
+	}
 }
 
 // story draws the faults of a plan from the weights of their kinds.
 func (p *Plan) story(seed uint64) []Fault {
-	d := draw{rand.New(rand.NewPCG(seed, 0x73746f7279)), p}
+	d := draw{Rand: rand.New(rand.NewPCG(seed, 0x73746f7279)), p: p}
 	total := 0.0
 	for _, k := range kinds {
 		total += p.Faults[k.name]
@@ -137,7 +170,11 @@ func (d *draw) slow(f *Fault) {
 	f.Time = between(d.Rand, time.Millisecond, 200*time.Millisecond).Round(time.Microsecond)
 }
 
-func (d *draw) factor(f *Fault) { f.Part, f.All = pick(d.Rand, 0.7, 1, 1.4), d.IntN(3) > 0 }
+func (d *draw) factor(f *Fault) {
+	if f.Part, f.All = pick(d.Rand, 0.7, 1, 1.4), d.IntN(3) > 0; d.p.Service.State != "" {
+		f.Part = 1 // the model of a service reads the token timeout from the plan
+	}
+}
 
 func (d *draw) links(f *Fault) {
 	f.Count = 1 + d.IntN(maxLinks)

@@ -39,3 +39,8 @@ func nodesOf(hosts ...*host) (ids []uint32) {
 func (c *Cluster) outdatedNodes() []uint32 {
 	return nodesOf(slices.DeleteFunc(slices.Clone(c.hosts), func(h *host) bool { return !h.outdated() })...)
 }
+
+// excusedAny holds if a violation of one of the properties has been excused.
+func (c *Cluster) excusedAny(properties ...string) exemption {
+	return exemption{slices.ContainsFunc(properties, func(p string) bool { return c.excused[p] > 0 }), "C's rules explain a violation"}
+}

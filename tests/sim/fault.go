@@ -273,7 +273,11 @@ func (c *Cluster) catch(h *host, kind wire.Type, fn func()) {
 // tap sees all frames that are sent.
 func (c *Cluster) tap(from, to totem.NodeID, frame []byte) {
 	n := len(frame)
-	c.mix(uint64(from)<<32|uint64(to), uint64(n), uint64(frame[n-1])|uint64(frame[n/2])<<8|uint64(frame[n/3])<<16)
+	sample := uint64(frame[n-1]) | uint64(frame[n/2])<<8 | uint64(frame[n/3])<<16
+	if c.Plan.Key > 0 || c.files.Key > 0 || c.Plan.Transport == "knet" && c.rekeyed() {
+		sample = 0 // encrypted bytes are never the same
+	}
+	c.mix(uint64(from)<<32|uint64(to), uint64(n), sample)
 	if c.world.Pending() > maxPending && !c.stormed {
 		panic(storm{})
 	}

@@ -67,10 +67,3 @@ func (g *guardian) speak() {
 		}
 	}
 }
-
-// NewGuardedPlan is a plan of NewPlan in which daemons have guardians.
-func NewGuardedPlan(seed uint64) Plan {
-	p := NewPlan(seed)
-	p.Guardians = true
-	return p
-}

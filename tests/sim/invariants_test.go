@@ -43,7 +43,7 @@ func withField(state []byte, path string, value thing) []byte {
 // upgradeWith upgrades one node of a healthy cluster, and returns why the new daemon refused the state.
 func upgradeWith(t *testing.T, change func([]byte) []byte) (refusal string) {
 	t.Helper()
-	plan := NewPlan(1)
+	plan := quiet(2)
 	c := New(plan.Seed, plan, Options{LogLevel: -1, Mutant: &Mutant{State: change}})
 	c.Start()
 	c.Heal()

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"io"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -13,21 +12,7 @@ import (
 	"github.com/corosync-go/corosync/tests/history"
 )
 
-// drawQuorum decides on the options of votequorum that go with no others.
-func (p *Plan) drawQuorum(r *rand.Rand) {
-	x := r.IntN(12)
-	switch {
-	case p.AutoTieBreaker:
-	case p.Nodes == 2:
-		p.TwoNode = x < 4 && !p.WaitForAll
-	case x < 2 && p.Nodes > 2:
-		p.LastManStandingMs = pick(r, 500, 1000, 2000)
-	case x == 2 && p.Nodes > 2:
-		p.Expected = p.Nodes/2 + 1
-	}
-}
-
-// quorumConf writes them into the section of a configuration file.
+// quorumConf writes the options of votequorum into the section of a configuration file.
 func (p *Plan) quorumConf(w io.Writer) {
 	if p.Service.Arbiter > 0 {
 		fmt.Fprintf(w, "  device {\n    model: net\n    votes: 1\n    sync_timeout: %d\n  }\n", arbiterTimeout.Milliseconds())
@@ -46,16 +31,28 @@ func (p *Plan) quorumConf(w io.Writer) {
 	}
 }
 
+func (p *Plan) deviceVotes() int {
+	if p.Service.Arbiter > 0 {
+		return 1
+	}
+	return p.DeviceVotes
+}
+
+// hasFault reports whether the story has a fault of a kind.
+func (p *Plan) hasFault(kind string) bool {
+	return slices.ContainsFunc(p.Story, func(f Fault) bool { return f.Kind == kind })
+}
+
 // rules is how votequorum is configured.
 func (p *Plan) rules() history.QuorumRules {
-	removes := p.Faults["remove node"] > 0
+	removes := p.Faults["remove node"] > 0 || p.hasFault("remove node")
 	var votes *[]int
 	if p.Votes != nil {
 		votes = &p.Votes
 	}
 	return history.QuorumRules{
 		Nodes: p.Nodes, Removed: removes, WaitForAll: p.WaitForAll, TwoNode: p.TwoNode || removes && p.Nodes == 3,
-		Votes: votes, DeviceVotes: p.DeviceVotes,
+		Votes: votes, DeviceVotes: p.deviceVotes(),
 		AllowDownscale: p.Expected > 0, Expected: p.Expected,
 		LastManStanding: time.Duration(p.LastManStandingMs) * time.Millisecond,
 		FastestClock:    slices.Max(p.Rates),
@@ -109,23 +106,35 @@ var mostRings = history.Rest{Rings: 60, Within: int64(10 * time.Second / time.Mi
 func (c *Cluster) judgeLives() {
 	visit, window := c.Plan.flow()
 	flow, restless := history.CheckFlow(c.lives, visit, window), history.CheckRest(c.lives, mostRings)
-	if c.Plan.Trouble < time.Minute {
+	if c.Plan.Trouble < time.Minute || len(c.Plan.During) > 0 {
 		restless = nil
 	}
-	if len(c.Plan.CRules) > 0 {
-		// 3.1 takes a sum beyond the window for a large remainder, and sends all that one visit allows. Its rings need not last.
+	// 3.1 takes a sum beyond the window for a large remainder, and sends all that one visit allows. Its rings need not last.
+	if c.applies(checkFlow, exemption{len(c.Plan.CRules) > 0, "C's rules exceed the window"}); len(c.Plan.CRules) > 0 {
 		flow, restless = nil, nil
 	}
-	for _, vs := range [][]history.Violation{
-		history.CheckQuorum(c.lives, c.Plan.rules()),
-		flow,
-		restless,
-		history.CheckHealing(c.lives, history.Healing{From: c.micros(c.healed), Bound: int64(c.bound() / time.Microsecond)}),
-	} {
+	rules := c.Plan.rules()
+	quorum := history.CheckQuorum(c.lives, rules)
+	changed := exemption{len(c.Plan.Unlisted) > 0 || c.Plan.hasFault("shrink cluster") || c.Plan.hasFault("override quorum"), "an administrator changes the expected votes"}
+	if changed.holds {
+		quorum = nil
+	}
+	var healing []history.Violation
+	if c.services == nil || c.whole {
+		healing = history.CheckHealing(c.lives, history.Healing{From: c.micros(c.healed), Bound: int64(c.bound() / time.Microsecond)})
+	}
+	for _, vs := range [][]history.Violation{quorum, flow, restless, healing} {
 		for _, v := range vs {
 			c.blame(v.Nodes, string(v.Property), "rings: %v", v)
 		}
 	}
+	excusedQuorum := c.excusedAny("votes", "stale-quorum")
+	c.applies(checkQuorum, changed, excusedQuorum)
+	c.applies(checkSplitBrain, changed, excusedQuorum, exemption{
+		rules.TwoNode || rules.AutoTieBreaker || rules.LastManStanding > 0 || rules.Expected > 0, "an option of votequorum permits it",
+	})
+	c.applies(checkLiveness, c.excusedAny("liveness", "reload"), exemption{c.services != nil && !c.whole, "only the service's recovery is awaited"})
+	c.applies(checkSynchrony, c.excusedAny("self-delivery", "fifo", "same-set", "ghost", "same-view", "final-view", "view-arithmetic", "ring-identity", "reasons"))
 	for _, m := range c.mappers {
 		for _, v := range history.CheckMap(m.ops, m.conn.gone) {
 			c.violate(string(v.Property), "map of %v: %v", m.p.h, v)

@@ -12,6 +12,7 @@ type episode struct {
 	*Cluster
 	ended     bool
 	unplugged map[*host]bool
+	links     wires // those that the faults affect
 }
 
 func (c *episode) active() bool { return !c.ended && !c.final }
@@ -53,18 +54,18 @@ func (c *episode) end() {
 
 // startLasting starts faults of the catalogue. They last until the episode ends, or until Heal.
 func (c *Cluster) startLasting(list []fault.Fault) *episode {
-	e := &episode{Cluster: c, unplugged: map[*host]bool{}}
+	e := &episode{Cluster: c, unplugged: map[*host]bool{}, links: c.net.on(c.Plan.Scenario.Link)}
 	for _, from := range c.hosts {
 		for _, to := range c.hosts {
 			conditions := c.Plan.Calm
 			for _, f := range list {
 				if f.Blocks(0, int(from.id), int(to.id)) {
-					c.net.Cut(from.id, to.id, true)
+					e.links.Cut(from.id, to.id, true)
 				} else if f.Affects(int(from.id), int(to.id)) {
 					degrade(&conditions, f)
 				}
 			}
-			c.net.SetDirection(from.id, to.id, &conditions)
+			e.links.SetDirection(from.id, to.id, &conditions)
 		}
 	}
 	for _, f := range list {
@@ -95,10 +96,10 @@ func degrade(c *simnet.Conditions, f fault.Fault) {
 // unplug disconnects or reconnects a host. Its paths to other disconnected hosts stay cut.
 func (c *episode) unplug(h *host, down bool) {
 	c.unplugged[h] = down
-	c.cutAll(h, true, true, false)
 	for _, other := range c.hosts {
-		if c.unplugged[other] {
-			c.cutAll(other, true, true, true)
+		if other != h {
+			c.links.Cut(h.id, other.id, down || c.unplugged[other])
+			c.links.Cut(other.id, h.id, down || c.unplugged[other])
 		}
 	}
 }
@@ -119,7 +120,9 @@ func (c *episode) afflict(h *host, f fault.Fault) {
 			}
 		})
 	case fault.Pause:
-		h.proc.stand()
+		if h.up() {
+			h.proc.stand()
+		}
 	case fault.HungDisk:
 		h.diskTime = time.Hour
 	case fault.Clone:

@@ -179,11 +179,15 @@ func TestMutants(t *testing.T) {
 	}
 }
 
+// ringFaults leaves out the options that the plans of single mutants add or replace, and those that hide or excuse a bug.
+const ringFaults = "random service=none groups majority wait_for_all two_node auto_tie_breaker last_man_standing allow_downscale " +
+	"admin=no upgrades=no safe=no sites=no guardians=no encryption=no c-nodes=no"
+
 // mutantPlan is the plan of a seed with faults in it.
 func mutantPlan(seed uint64) Plan {
-	p := NewPlan(seed)
+	p := mustFilter(ringFaults).Plan(seed)
 	if p.Nodes < 2 {
-		p = NewPlan(seed + 1000)
+		p = mustFilter(ringFaults).Plan(seed + 1000)
 	}
 	p.OldDisk = false
 	r := rand.New(rand.NewPCG(seed, 1))

@@ -1,7 +1,5 @@
 package sim
 
-import "slices"
-
 const (
 	dirReplica = "../libcorosync-go/replica/"
 	dirMember  = "../libcorosync-go/component/hostio/member/"
@@ -53,20 +51,19 @@ var replicationMutants = []codeMutant{
 		{"peers, r.copy.placed.Events,", "peers, r.copy.placed.Events ^ uint64(flagIf(MUTANT, 0xff)),"}}},
 }
 
-// servicePlans selects those plans of the service mode that suit a mutant.
+// servicePlans selects those plans with a service that suit a mutant.
 func servicePlans(suits func(*Plan) bool) func(*Plan) {
 	return func(p *Plan) {
+		filter := mustFilter(filterServices + " random staged old-release=no c-nodes=no groups=no maps=no")
 		for seed := p.Seed << 16; ; seed++ {
-			if *p = NewServicePlan(seed); !p.Service.Mixed && suits(p) {
+			if *p = filter.Plan(seed); suits(p) {
 				return
 			}
 		}
 	}
 }
 
-func forgottenOption(p *Plan) bool {
-	return slices.ContainsFunc(p.Story, func(f Fault) bool { return f.Kind == "forget durability" })
-}
+func forgottenOption(p *Plan) bool { return p.hasFault("forget durability") }
 
 func withLeases(p *Plan) bool { return p.Service.State == stateLeases && !p.Service.Fencing }
 func distant(p *Plan) bool    { return withLeases(p) && p.TokenMs[0] == 10000 }

@@ -77,14 +77,16 @@ var plans = map[string]func(*Plan){
 	"gaps": gaps, "cuts": cuts, "wide": wideWindow, "safe": safeUnderLoss,
 	"leases": servicePlans(withLeases), "fenced": servicePlans(fencedPair), "durable": servicePlans(durable), "diverging": servicePlans(diverging), "forgotten": servicePlans(forgottenOption),
 	"distant":      servicePlans(distant),
-	"sites":        func(p *Plan) { *p = NewSitesPlan(p.Seed) },
-	"kv":           func(p *Plan) { *p = NewKVPlan(p.Seed) },
-	"races":        func(p *Plan) { *p = NewRacePlan(p.Seed) },
-	"administered": func(p *Plan) { *p = NewAdministeredPlan(p.Seed) },
+	"sites":        filtered("random service=none groups sites c-nodes=no byte-order=no tuned=no"),
+	"kv":           filtered("random kv c-nodes=no"),
+	"races":        filtered("race c-nodes=no"),
+	"administered": filtered("random service=none admin majority udp"),
 	"replaced":     func(p *Plan) { p.ReplaceEvery = 40 * time.Millisecond },
 	"large":        func(p *Plan) { p.Large, p.Clients, p.Burst = 0.5, 3, 10 },
 	"waiting":      func(p *Plan) { p.WaitForAll, p.TwoNode, p.AutoTieBreaker = true, false, false },
 }
+
+func filtered(with string) func(*Plan) { return func(p *Plan) { *p = mustFilter(with).Plan(p.Seed) } }
 
 func breakTies(p *Plan) {
 	p.setNodes(4)

@@ -70,7 +70,6 @@ func (j *judge) say(text []byte) {
 
 // withJudges runs a plan whose daemons ask a provider outside in place of votequorum.
 func withJudges(plan Plan, faults bool) *Result {
-	plan.WaitForAll, plan.AutoTieBreaker, plan.TwoNode, plan.LastManStandingMs, plan.Expected, plan.CRules = false, false, false, 0, 0, nil
 	return RunPlan(plan, Options{LogLevel: -1, Mutant: &Mutant{
 		Conf: func(_ *host, text string) string { return strings.ReplaceAll(text, config.Votequorum, "judge") },
 		Env: func(h *host, e *node.Env) {
@@ -106,8 +105,8 @@ func failed(v Violation) bool {
 func TestQuorumProvider(t *testing.T) {
 	t.Parallel()
 	seeds := seedCount(150)
-	for _, make := range []func(uint64) Plan{NewPlan, NewPartialPlan, NewReplacedPlan} {
-		runSeedsWith(t, seeds/3, make, false)
+	for _, with := range []string{"random upgrades=no", "partial upgrades=no", "random upgrades"} {
+		runSeedsWith(t, seeds/3, with, false)
 	}
 }
 
@@ -116,11 +115,12 @@ func TestQuorumProvider(t *testing.T) {
 func TestQuorumProviderFails(t *testing.T) {
 	t.Parallel()
 	seeds := seedCount(100)
-	runSeedsWith(t, seeds, NewPlan, true)
+	runSeedsWith(t, seeds, "random upgrades=no", true)
 }
 
-func runSeedsWith(t *testing.T, seeds uint64, plan func(uint64) Plan, faults bool) {
+func runSeedsWith(t *testing.T, seeds uint64, with string, faults bool) {
 	t.Helper()
+	plan := mustFilter(with + " majority service=none c-nodes=no admin=no").Plan
 	first, seeds := seed.Range(t, 1, seeds)
 	for seed := first; seed < first+seeds; seed++ {
 		for _, v := range withJudges(plan(seed), faults).Violations {

@@ -38,23 +38,41 @@ type qnetd struct {
 	devices   []*qdevice
 }
 
+// startQnetd does nothing without an algorithm.
 func (c *Cluster) startQnetd(algorithm string) {
-	q := &qnetd{c: c, algorithm: algorithm}
-	for _, h := range c.hosts {
+	if algorithm != "" {
+		q := &qnetd{c: c, algorithm: algorithm, devices: make([]*qdevice, len(c.hosts))}
+		q.step()
+	}
+}
+
+// connect gives each daemon that has started a device.
+func (q *qnetd) connect() {
+	for i, h := range q.c.hosts {
+		if d := q.devices[i]; d != nil && !d.conn.gone {
+			continue
+		}
+		if q.devices[i] = nil; !h.up() || h.proc.stopping {
+			continue
+		}
 		h.nextPID++
 		d := &qdevice{}
-		d.conn = h.proc.connect(service.Votequorum, h.nextPID, d)
-		d.conn.send(ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(arbiterName)}.Append(nil))
-		d.conn.send(ipcmsg.VotequorumTrackStartRequest{TrackFlags: ipcmsg.TrackChanges}.Append(nil))
-		q.devices = append(q.devices, d)
+		if d.conn = h.proc.connect(service.Votequorum, h.nextPID, d); d.conn != nil {
+			d.conn.send(ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(arbiterName)}.Append(nil))
+			d.conn.send(ipcmsg.VotequorumTrackStartRequest{TrackFlags: ipcmsg.TrackChanges}.Append(nil))
+			q.devices[i] = d
+		}
 	}
-	q.step()
 }
 
 func (q *qnetd) step() {
 	now := q.c.world.Now()
 	var connected []*qdevice
+	q.connect()
 	for _, d := range q.devices {
+		if d == nil {
+			continue
+		}
 		d.conn.p.loop.Input(func() { d.responded = q.c.world.Now() })
 		if d.members != 0 && now.Sub(d.responded) < faults.DeviceTimeout {
 			connected = append(connected, d)

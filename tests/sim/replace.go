@@ -9,13 +9,6 @@ import (
 	"github.com/corosync-go/corosync/lcr/handover"
 )
 
-// NewReplacedPlan is a plan of NewPlan in which new daemons take the place of running ones all the time.
-func NewReplacedPlan(seed uint64) Plan {
-	p := NewPlan(seed)
-	p.ReplaceEvery = 300 * time.Millisecond
-	return p
-}
-
 const (
 	// replaceAgain is when a daemon that cannot be replaced at a moment is tried again, replacePatience how often.
 	replaceAgain    = 5 * time.Millisecond
@@ -113,6 +106,9 @@ func (p *proc) succeed(saved *handover.State) {
 	if err != nil {
 		c.violate("handover", "%v: %v", h, err)
 		n.loop.Kill() // a refused state must not run
+	}
+	if c.services != nil {
+		c.services.nodes[h.id-1].upgraded(p)
 	}
 	// The old process ends without a word.
 	p.alive = false

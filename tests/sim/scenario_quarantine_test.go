@@ -233,9 +233,6 @@ func TestRoundTripRises(t *testing.T) {
 	}
 }
 
-// The node restarts during a stall, before anything is charged to it.
-func TestRestartedNodeOwesNoProbes(t *testing.T) { runSeeds(t, 653, 1, administeredMode) }
-
 // The messages of a faulty node do not reach the others. Upstream keeps it as a member, and loses none.
 func TestQuarantineLosesNoCommit(t *testing.T) {
 	t.Parallel()

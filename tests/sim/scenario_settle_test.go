@@ -150,10 +150,6 @@ func TestDeafNewcomer(t *testing.T) {
 	}
 }
 
-// Guards a ring when a node dies that it was about to let in. While rings came and went, nobody looked at what had changed since. Of many
-// tries only this one has shown it.
-func TestDeathInAPartialNetwork(t *testing.T) { runSeeds(t, 5007245, 1, partialMode) }
-
 // Guards a cluster with a new node that one of the others does not list yet. Over multicast that one is heard by all, so nobody else can
 // know that it hears no token of the new node. They must leave the new node out, or no ring stands, and no reload is possible.
 func TestNewNodeIsNotListedEverywhere(t *testing.T) {

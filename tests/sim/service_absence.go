@@ -42,6 +42,18 @@ func (n *serviceNode) lastContact() clock.Instant {
 	return n.tokens[1]
 }
 
+// upgraded follows a live upgrade of the node's daemon, which keeps its history and its clients.
+func (n *serviceNode) upgraded(old *proc) {
+	if n.arbiter != nil && n.arbiter.daemon == old {
+		n.arbiter.daemon = n.proc
+	}
+	if n.daemon == old {
+		if n.daemon = n.proc; n.s.plan.Fencing {
+			n.proc.loop.OnTurnEnd(n.observeRing)
+		}
+	}
+}
+
 // installed takes a regular configuration of the node's daemon.
 func (n *serviceNode) installed(ring uint64, members []totem.NodeID) {
 	if n.daemon != n.proc {

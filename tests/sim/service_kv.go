@@ -10,16 +10,6 @@ import (
 // writesPerKey bounds the indeterminate writes to one key, each of which can double the checker's search.
 const writesPerKey = 6
 
-// NewKVPlan is a plan of [NewServicePlan] for the key-value service, which is durable and runs no old release.
-func NewKVPlan(seed uint64) Plan {
-	for attempt := uint64(1); ; attempt++ {
-		if p := NewServicePlan(hashOf(seed, attempt)); p.Service.State == stateDurable && !p.Service.Mixed {
-			p.Seed, p.Service.KV = seed, true
-			return p
-		}
-	}
-}
-
 // kvHistory has the operations on the key-value store, for Porcupine.
 type kvHistory struct {
 	s          *services

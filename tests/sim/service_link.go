@@ -60,7 +60,7 @@ func (p *process) disconnect() {
 
 func (p *process) join() {
 	request := ipcmsg.CPGJoinRequest{Group: []byte(p.unit.group), PID: p.self.Process, Flags: ipcmsg.CPGFlagDeliverInitialTotemConf}
-	if p.file == nil || !p.oldRelease && int(p.node.id) > p.s.plan.WithoutSafe {
+	if p.file == nil || !p.oldRelease && !p.node.cRules && int(p.node.id) > p.s.plan.WithoutSafe {
 		request.Flags |= ipcmsg.CPGFlagTellSafe
 	}
 	p.group.send(request.Append(nil))
@@ -124,6 +124,7 @@ func (p *process) deliver(e ipcmsg.CPGDeliverEvent) {
 		p.place++
 	}
 	p.s.delivered++
+	p.s.deliveredToServices++
 	p.node.received += len(e.Payload)
 	if p.s.opt.Log != nil && p.s.opt.LogLevel >= 0 {
 		p.log("deliver", "kind %d from %d/%d, %d bytes, writes %v", e.Payload[0], e.NodeID, e.PID, len(e.Payload), writesIn(e.Payload))

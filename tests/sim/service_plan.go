@@ -2,11 +2,9 @@ package sim
 
 import (
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"time"
 
-	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
@@ -50,31 +48,27 @@ type ServicePlan struct {
 	CatchUp, Unstored int
 }
 
-// NewServicePlan is a plan with a replicated service. Three in four have overlapping faults, which test safety. The others
-// have a scenario in which certain nodes must stay available.
-func NewServicePlan(seed uint64) Plan {
-	r := rand.New(rand.NewPCG(seed, 0x73657276696365))
-	delay := between(r, 500*time.Microsecond, 3*time.Millisecond)
-	p := Plan{
-		Seed: seed, Nodes: pick(r, 1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7), TokenMs: []int{pick(r, 300, 500, 1000)},
-		ColdStart: r.IntN(4) > 0,
-		Calm:      simnet.Conditions{Delay: delay, Jitter: delay / 2}, Rough: simnet.Conditions{Delay: delay, Jitter: delay, Loss: pick(r, 0.05, 0.15, 0.3)},
-		ClientStep: between(r, 60*time.Millisecond, 400*time.Millisecond), Burst: pick(r, 1, 1, 3),
-		Service: ServicePlan{
-			State: pick(r, stateDurable, stateDurable, stateDurable, stateMemory, stateLeases, stateLeases),
-			Flush: between(r, 200*time.Microsecond, 30*time.Millisecond), Drift: pick(r, 0, 0.005), Compact: pick(r, 0, 0, 10, 50),
-		},
+func serviceWith(state string) func(*draw) {
+	return func(d *draw) {
+		p, s := d.p, &d.p.Service
+		s.State, s.KV = state, d.has("kv")
+		s.Flush, s.Drift, s.Compact = between(d.Rand, 200*time.Microsecond, 30*time.Millisecond), pick(d.Rand, 0, 0.005), pick(d.Rand, 0, 0, 10, 50)
+		p.ClientStep, p.Burst = between(d.Rand, 60*time.Millisecond, 400*time.Millisecond), pick(d.Rand, 1, 1, 3)
+		if d.has("staged race") {
+			p.ClientStep = 200 * time.Millisecond
+		} else if !d.has("random") { // these runs take minutes
+			p.ClientStep, p.Burst = 800*time.Millisecond, 1
+		}
 	}
-	d := draw{r, &p}
-	if r.IntN(4) == 0 {
-		d.scenario()
-	} else if d.overlappingFaults(); d.oneIn(8) {
-		d.slowLinks(8)
-	}
-	p.NoQuarantine = d.oneIn(2)
-	p.normalize()
-	return p
 }
+
+func (d *draw) oldRelease() {
+	p := d.p
+	p.OldRelease, p.Service.Mixed = d.someNodes(1+d.IntN(p.Nodes)), true
+}
+
+// shrinking reports whether half of the votes or less can keep quorum.
+func (p *Plan) shrinking() bool { return p.TwoNode || p.LastManStandingMs > 0 || p.Expected > 0 }
 
 // ringRecovery is how long the ring may take to form after a node has failed.
 func (p *Plan) ringRecovery() time.Duration {
@@ -89,27 +83,8 @@ func (d *draw) slowLinks(rotations int) {
 	p.Rough.Delay = p.Calm.Delay
 }
 
-func (d *draw) oneIn(n int) bool { return d.IntN(n) == 0 }
-
-// someNodes returns n different nodes.
-func (d *draw) someNodes(n int) []int {
-	nodes := d.Perm(d.p.Nodes)[:n]
-	for i := range nodes {
-		nodes[i]++
-	}
-	return nodes
-}
-
-// swarm enables about half of the kinds.
-func (d *draw) swarm(weight float64, names ...string) {
-	for _, name := range names {
-		if d.oneIn(2) {
-			d.p.Faults[name] = weight * (0.2 + d.Float64())
-		}
-	}
-}
-
-func (d *draw) overlappingFaults() {
+// serviceFaults overlaps faults of the network, the disks, the processes and the administration.
+func (d *draw) serviceFaults() {
 	p, s := d.p, &d.p.Service
 	p.Trouble = between(d.Rand, 3*time.Second, 15*time.Second)
 	p.FaultEvery = p.Trouble / time.Duration(pick(d.Rand, 4, 8, 16, 32))
@@ -121,24 +96,26 @@ func (d *draw) overlappingFaults() {
 		p.Trouble, p.FaultEvery, p.FaultFor = p.Trouble+watchdogTimeout, 2*p.FaultEvery, watchdogTimeout
 	}
 	s.CatchUp, s.Unstored = pick(d.Rand, 0, 0, 1, 1000), pick(d.Rand, 0, 0, 500, 3000)
-	if d.oneIn(30) {
+	if d.oneIn(8) {
+		d.slowLinks(8)
+	}
+	if d.oneIn(30) && !p.throttled() {
 		s.Padding = replica.PartSize
 	}
 	if s.State == stateDurable && d.oneIn(8) {
 		s.WithoutSafe = 1 + d.IntN(p.Nodes)
 	}
 	s.Triggered = pick(d.Rand, 0, 0.3, 0.6)
-	d.arbitration()
 	p.Faults = map[string]float64{"power cut": 0.5}
 	d.swarm(1.5, "split", "lossy partition", "power cut", "blackout", "stop node", "kill service", "slow flush", "hung disk")
 	d.swarm(0.5, "rough network", "partition at frame", "crash at output", "pause", "freeze node", "pause service", "unkillable service",
 		"replace service", "unload service", "write errors", "set clock back")
+	d.swarm(0.2, "rough direction", "cut one way", "cut both ways", "interface down")
 	if s.Fencing {
 		d.swarm(0.5, "kill fencer", "switch fails")
 	}
-	if s.Mixed = d.oneIn(8); s.Mixed { // with the faults that the old release survives
-		p.OldRelease, p.Faults["change release"] = d.someNodes(1+d.IntN(p.Nodes)), 4
-		s.Fencing = s.Fencing || p.TwoNode // that release continues wherever it has quorum
+	if s.Mixed { // only the faults that the old release survives
+		p.Faults["change release"] = 4
 		return
 	}
 	if p.Nodes > 1 && d.oneIn(6) {
@@ -150,11 +127,7 @@ func (d *draw) overlappingFaults() {
 	d.storageFaults()
 	d.administration()
 	s.Unformed = p.Faults["foreign copy"] == 0 && d.oneIn(5)
-	if p.Nodes > 3 && s.Arbiter == 0 && len(p.Unlisted) == 0 && d.oneIn(3) {
-		d.lastManStanding()
-		p.WaitForAll = !d.oneIn(3)
-	}
-	if shrinking := p.TwoNode || p.LastManStandingMs > 0; p.Nodes > 1 && (shrinking || d.oneIn(8)) {
+	if shrinking := p.shrinking(); p.Nodes > 1 && (shrinking || d.oneIn(8)) {
 		d.contest(shrinking)
 	}
 }
@@ -177,21 +150,6 @@ func (d *draw) contest(shrinking bool) {
 	}
 }
 
-// lastManStanding sets that option, and wait_for_all, which votequorum(5) requires with it.
-func (d *draw) lastManStanding() {
-	d.p.LastManStandingMs, d.p.WaitForAll = pick(d.Rand, 500, 1000, 2000), true
-}
-
-// arbitration draws what decides between two halves.
-func (d *draw) arbitration() {
-	p, s := d.p, &d.p.Service
-	if p.Nodes%2 == 0 && d.oneIn(3) {
-		s.Arbiter = between(d.Rand, 100*time.Millisecond, arbiterTimeout-time.Second)
-	}
-	p.TwoNode = p.Nodes == 2 && s.Arbiter == 0 && !d.oneIn(4)
-	s.Fencing = d.oneIn(6) || p.TwoNode && d.oneIn(3)
-}
-
 func (d *draw) storageFaults() {
 	durable := d.p.Service.State == stateDurable
 	if d.oneIn(2) {
@@ -208,10 +166,10 @@ func (d *draw) storageFaults() {
 
 func (d *draw) administration() {
 	p := d.p
-	if !d.oneIn(4) {
+	if !d.has("admin") {
 		return
 	}
-	if d.swarm(3, "force"); p.Service.Arbiter > 0 {
+	if d.swarm(3, "force"); !d.has("majority wait_for_all two_node") {
 		return
 	}
 	d.swarm(1.5, "grow cluster", "shrink cluster", "renumber node")

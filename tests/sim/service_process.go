@@ -11,6 +11,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/kvstore"
 	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // moveTimeout bounds the move of a client to another process.
@@ -105,12 +106,15 @@ func (p *process) config() servicecore.Config {
 
 func (p *process) settings() servicecore.Settings {
 	settings := servicecore.Settings{Nodes: p.node.nodelist(), Fencing: p.s.plan.Fencing && p.state != nil, Recovery: p.s.Plan.ringRecovery()}
-	settings.MinorityQuorum = p.s.Plan.LastManStandingMs > 0
+	plan := &p.s.Plan
+	settings.MinorityQuorum = plan.LastManStandingMs > 0 || plan.Expected > 0 || plan.Votes != nil || plan.Device == faults.LMS
 	if !p.oldRelease && !p.s.plan.AllowSplit {
 		settings.Votes = p.node.votes()
 	}
 	if p.s.plan.Arbiter > 0 && !p.oldRelease {
 		settings.Arbitration = arbiterTimeout
+	} else if plan.Device != "" && !p.oldRelease {
+		settings.Arbitration = 30 * time.Second // the default of sync_timeout
 	}
 	return settings
 }

@@ -3,35 +3,16 @@ package sim
 import (
 	"math/rand/v2"
 	"time"
-
-	"github.com/corosync-go/corosync/daemon/net/simnet"
 )
 
 // raceRound is the time in which each side of a race has one turn.
 const raceRound = 2 * (agentTimeout + 3*fenceDelay/2)
 
-// NewRacePlan is a fence race of two nodes. It keeps to the timing assumption of docs/fencing.md, and uses up most of it.
-func NewRacePlan(seed uint64) Plan {
-	r := rand.New(rand.NewPCG(seed, 0x72616365))
-	link := simnet.Conditions{Delay: between(r, 500*time.Microsecond, 3*time.Millisecond)}
-	p := Plan{
-		Seed: seed, Nodes: 2, TwoNode: true, TokenMs: []int{pick(r, 300, 1000, 1000)}, ColdStart: true, Calm: link, Rough: link,
-		ClientStep: 200 * time.Millisecond, Burst: 1,
-		Service: ServicePlan{
-			State: pick(r, stateDurable, stateMemory, stateLeases), Fencing: true, Flush: between(r, time.Millisecond, 30*time.Millisecond),
-			Drift: pick(r, 0, 0.005), Switch: fenceDelay/20 + upTo(r, fenceDelay*7/10), Login: pick(r, 0, upTo(r, agentTimeout-fenceDelay)),
-			Retry: between(r, time.Second, 3*fenceDelay), StayOff: r.IntN(2) == 0,
-		},
-	}
-	p.Rough.Loss = 0.3
-	d := draw{r, &p}
-	d.race()
-	p.normalize()
-	return p
-}
-
+// race is a fence race of two nodes. It keeps to the timing assumption of docs/fencing.md, and uses up most of it.
 func (d *draw) race() {
-	p, node := d.p, 1+d.IntN(2)
+	p, s, node := d.p, &d.p.Service, 1+d.IntN(2)
+	s.Switch, s.Login = fenceDelay/20+upTo(d.Rand, fenceDelay*7/10), pick(d.Rand, 0, upTo(d.Rand, agentTimeout-fenceDelay))
+	s.Retry, s.StayOff = between(d.Rand, time.Second, 3*fenceDelay), d.oneIn(2)
 	d.add(Fault{Kind: "skew clock", Time: upTo(d.Rand, fenceDelay/10)}, 1+d.IntN(2))
 	p.Trouble += time.Second + upTo(d.Rand, raceRound) // any phase of the later turns
 	outage := pick(d.Rand, 0, upTo(d.Rand, 6*fenceDelay), upTo(d.Rand, 5*raceRound))
@@ -39,6 +20,7 @@ func (d *draw) race() {
 	// An agent that was started late gets another turn.
 	p.Trouble += p.ringRecovery() + 4*fenceDelay + 2*raceRound + 2*p.Service.Retry + 2*maxPause
 	p.Story = append([]Fault{{Kind: "expect winner", Node: 1, For: p.Trouble - time.Second}}, p.Story...)
+	d.harmlessChanges()
 }
 
 // cutLink lasts until the end.

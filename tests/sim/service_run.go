@@ -57,23 +57,60 @@ func (s *services) run() (r *Result) {
 		if cause := recover(); cause != nil {
 			s.violate("panic", "%v\n%s", cause, debug.Stack())
 		}
+		if len(s.violations) == 0 && !s.foreign {
+			s.Judge()
+		}
+		s.recordCoverage()
 		r = s.result()
 		r.Reached, r.Bound = s.reached, recoveryBound
 	}()
 	s.Start()
+	s.Clients()
+	if len(s.Plan.During) == 0 {
+		s.startQnetd(s.Plan.Device)
+	}
 	s.every(superviseInterval, s.supervise)
 	if !s.plan.Unformed && !s.awaitService() {
 		return
 	}
-	s.Trouble()
-	for left := s.Plan.Trouble; left > 0 && !s.raceOver; left -= time.Second {
-		s.Cluster.run(min(left, time.Second))
+	var finish func()
+	if len(s.Plan.During) > 0 {
+		finish = s.playScenario()
+	} else {
+		s.Trouble()
+		for left := s.Plan.Trouble; left > 0 && !s.raceOver; left -= time.Second {
+			s.Cluster.run(min(left, time.Second))
+		}
 	}
-	if s.heal(); len(s.violations) == 0 && s.awaitService() {
-		s.healing = s.since(s.healed)
-		s.checkEnd()
+	if s.heal(); len(s.violations) > 0 || !s.awaitService() {
+		return
 	}
+	healing := s.since(s.healed)
+	if s.checkEnd(); len(s.violations) == 0 && !s.foreign && len(s.files.Unlisted) == 0 {
+		s.healed = s.world.Now() // the fencer may have restarted a node since
+		if s.Settle(); finish != nil {
+			finish()
+		}
+	}
+	s.healing = healing
 	return
+}
+
+func (s *services) recordCoverage() {
+	l := &s.ledger
+	s.applies(checkRecovery)
+	if s.plan.State == stateLeases {
+		s.applies(checkLocks)
+	} else {
+		s.applies(checkWrites, exemption{l.diverges, "histories may diverge, so a write need only be set aside"})
+	}
+	if s.plan.KV {
+		s.applies(checkLinearizable, exemption{s.kv.ended && l.diverges, "stops early: histories may diverge"},
+			exemption{s.kv.ended && l.warned, "stops early: the service warns of a loss"}, exemption{s.kv.ended, "stops early: all copies of a write are destroyed"})
+	}
+	if slices.ContainsFunc(s.Plan.Story, func(f Fault) bool { return strings.HasPrefix(f.Kind, "expect") }) {
+		s.applies(checkExpectations)
+	}
 }
 
 // every calls step at intervals while it returns true.
@@ -127,7 +164,7 @@ func (s *services) all(condition func(*process) bool) bool {
 // awaitService waits until each node has acknowledged a new change. It ends a wait that is justified.
 func (s *services) awaitService() bool {
 	begin := s.world.Now()
-	for active := begin; s.since(begin) < recoveryBound && len(s.violations) == 0; s.Cluster.run(superviseInterval) {
+	for active := begin; s.since(begin) < recoveryBound && len(s.violations) == 0 && !s.stormed; s.Cluster.run(superviseInterval) {
 		switch {
 		case s.informed() && s.all(func(p *process) bool { return p.machine.Serving() && p.confirmed > begin }):
 			return true
@@ -139,7 +176,7 @@ func (s *services) awaitService() bool {
 			active = s.world.Now()
 		}
 	}
-	if len(s.violations) == 0 {
+	if len(s.violations) == 0 && !s.stormed {
 		s.violate("recovery", "not all nodes serve after %v without a fault: %s", recoveryBound, s.describe())
 	}
 	return false

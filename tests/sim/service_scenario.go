@@ -11,17 +11,50 @@ const (
 	untilHealed = time.Hour
 )
 
-// scenario writes a story that includes what the healthy nodes must achieve during its faults.
-func (d *draw) scenario() {
+// stagedFaults writes a story that includes what the healthy nodes must achieve during its faults. It takes a script that suits
+// the cluster.
+func (d *draw) stagedFaults() {
 	p := d.p
-	p.Nodes, p.ClientStep = max(p.Nodes, 3), 200*time.Millisecond
-	switch p.Service.State {
-	case stateDurable:
-		pick(d.Rand, d.sickMinority, d.sickMinority, d.failedNode, d.majorityRestart, d.shrinking, d.successiveFailures, d.forgottenOption, d.catchUp, d.pair)()
-	case stateMemory:
-		pick(d.Rand, d.sickMinority, d.failedNode, d.shrinking, d.successiveFailures, d.pair)()
-	default:
-		pick(d.Rand, d.sickMinority, d.failedNode, d.sickDisks, d.successiveFailures, d.distantNodes, d.busyHosts, d.pair)()
+	durable, leases := p.Service.State == stateDurable, p.Service.State == stateLeases
+	// Any one node may fail, and the others continue.
+	redundant := p.Nodes >= 3 && p.Votes == nil && p.Expected == 0
+	plain := redundant && p.Service.Arbiter == 0 && !p.Service.Fencing
+	var suitable []func()
+	for _, script := range []struct {
+		write func()
+		suits bool
+	}{
+		{d.sickMinority, p.Nodes >= 3 && p.Votes == nil && !p.shrinking()},
+		{d.failedNode, redundant || p.Service.Arbiter > 0},
+		{d.majorityRestart, durable && plain && !p.WaitForAll},
+		{d.shrinking, !leases && plain && p.Nodes == 3 && d.has("majority")},
+		{d.successiveFailures, plain && p.Nodes >= 4 && p.LastManStandingMs > 0},
+		{d.forgottenOption, durable && p.Nodes >= 3},
+		{d.catchUp, durable && p.Nodes <= 5 && plain && !p.throttled()},
+		{d.pair, p.TwoNode && !p.Service.Fencing},
+		{d.sickDisks, leases && plain},
+		{d.distantNodes, leases && plain},
+		{d.busyHosts, leases && plain && p.Nodes == 3},
+	} {
+		if script.suits {
+			suitable = append(suitable, script.write)
+		}
+	}
+	if len(suitable) == 0 {
+		suitable = append(suitable, d.rollingReplacement)
+	}
+	pick(d.Rand, suitable...)()
+	d.harmlessChanges()
+}
+
+// rollingReplacement replaces the service live on each node in turn, which suits any cluster.
+func (d *draw) rollingReplacement() {
+	nodes := d.someNodes(d.p.Nodes)
+	d.wait(500*time.Millisecond, time.Second)
+	d.add(Fault{Kind: "expect progress", Time: maxPause, For: time.Duration(d.p.Nodes) * maxPause}, nodes...)
+	for _, node := range nodes {
+		d.add(Fault{Kind: "replace service"}, node)
+		d.p.Trouble += maxPause
 	}
 }
 
@@ -71,11 +104,9 @@ func (d *draw) sickMinority() {
 func (d *draw) failedNode() {
 	p := d.p
 	name := pick(d.Rand, "power cut", "stop node", "partition", "freeze node")
-	if d.oneIn(3) {
-		name, p.Nodes = "power cut", pick(d.Rand, 2, 2, 4)
-		p.Service.Arbiter = between(d.Rand, time.Second, arbiterTimeout-time.Second)
+	if p.Nodes == 2 { // the device may prefer a node that still runs
+		name = "power cut"
 	}
-	p.Service.Fencing = d.oneIn(4)
 	pause := p.ringRecovery() + p.Service.Arbiter + maxPause
 	if p.Service.Fencing {
 		pause += switchTime + time.Second
@@ -111,7 +142,7 @@ func (d *draw) distantNodes() {
 // busyHosts has the failure of a node while daemons and services pause for up to a sixth of the token timeout.
 func (d *draw) busyHosts() {
 	p := d.p
-	p.Nodes, p.TokenMs = 3, []int{3600}
+	p.TokenMs = []int{3600}
 	pauseUntil := func(end time.Duration) {
 		for p.Trouble < end {
 			pause := between(d.Rand, time.Millisecond, 600*time.Millisecond)
@@ -172,7 +203,7 @@ func (d *draw) expectRecovery(nodes []int) {
 
 // shrinking reduces three nodes to a two_node cluster, of which one then stops.
 func (d *draw) shrinking() {
-	d.p.Nodes, d.p.TwoNode = 3, true
+	d.p.TwoNode = true
 	nodes := d.someNodes(3)
 	for i, name := range []string{"stop node", "shrink cluster", "stop node"} {
 		d.wait(2*time.Second, 3*time.Second)
@@ -184,7 +215,7 @@ func (d *draw) shrinking() {
 // pair has two_node without fencing. One node stops, or fails and is confirmed to be down. The other may then restart its service.
 func (d *draw) pair() {
 	p := d.p
-	p.Nodes, p.TwoNode, p.FaultFor = 2, true, untilHealed
+	p.FaultFor = untilHealed
 	nodes := d.someNodes(2)
 	d.wait(time.Second, 2*time.Second)
 	if d.oneIn(2) {
@@ -207,8 +238,6 @@ func (d *draw) pair() {
 // successiveFailures leaves two nodes of a cluster with last_man_standing.
 func (d *draw) successiveFailures() {
 	p := d.p
-	d.lastManStanding()
-	p.Nodes = max(p.Nodes, 4)
 	nodes, pause := d.someNodes(p.Nodes), p.ringRecovery()+maxPause
 	interval := pause + time.Duration(p.LastManStandingMs)*time.Millisecond
 	d.wait(time.Second, 2*time.Second)
@@ -222,7 +251,7 @@ func (d *draw) successiveFailures() {
 // catchUp lets one node miss a small part of a large state.
 func (d *draw) catchUp() {
 	p := d.p
-	p.Nodes, p.Service.Padding = min(p.Nodes, 5), len(noise)
+	p.Service.Padding = len(noise)
 	nodes, absence := d.someNodes(p.Nodes), between(d.Rand, time.Second, 4*time.Second)
 	d.wait(500*time.Millisecond, time.Second)
 	name := pick(d.Rand, "power cut", "stop node", "kill service", "partition")

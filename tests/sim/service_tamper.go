@@ -54,6 +54,7 @@ func (n *serviceNode) replaceHost(f *Fault) func() {
 	return func() {
 		if !n.up() && !slices.ContainsFunc(n.s.nodes, func(o *serviceNode) bool { return o.up() && slices.Contains(o.ringNodes, uint32(n.id)) }) {
 			n.stored = 0
+			n.s.Plan.OldDisk = true
 		}
 		n.reboot()
 	}
@@ -96,7 +97,7 @@ func (n *serviceNode) copyForeign(*Fault) {
 	if s.donor == nil {
 		plan := s.Plan
 		plan.Seed, plan.Unlisted, plan.Story, plan.Trouble = s.rnd.Uint64(), nil, []Fault{}, 0
-		plan.Service.Unformed = false
+		plan.Service.Unformed, plan.During = false, nil
 		for range pick(s.rnd, 0, 8) { // for higher session numbers
 			plan.Story = append(plan.Story, Fault{At: plan.Trouble, Kind: "kill service", Node: int(n.id)})
 			plan.Trouble += 200 * time.Millisecond

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,15 +9,6 @@ import (
 
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
-
-// TestServices runs replicated services under faults of the network, the disks, the processes and the administration.
-func TestServices(t *testing.T) { runSeeds(t, 1, seedCount(1200), serviceMode) }
-
-// TestKV checks the key-value service with Porcupine under the same faults.
-func TestKV(t *testing.T) { runSeeds(t, 1, seedCount(400), kvMode) }
-
-// TestFenceRaces requires one winner, which serves.
-func TestFenceRaces(t *testing.T) { runSeeds(t, 1, seedCount(600), raceMode) }
 
 // protocol2Faults has the property that protocol 2 violates in a plan.
 var protocol2Faults = map[string]string{
@@ -77,19 +67,6 @@ func TestAllowSplitServices(t *testing.T) {
 		p.Service.AllowSplit = true
 		if found := RunPlan(p, Options{LogLevel: -1}).Violations; len(found) == 0 || found[0].Property != property {
 			t.Errorf("%s: want a violation of %q, got %v", name, property, found)
-		}
-	}
-}
-
-// A seed, its printed plan and a run with a log are the same run.
-func TestServiceReplay(t *testing.T) {
-	for seed := range seedCount(200) {
-		var text bytes.Buffer
-		New(seed, NewServicePlan(seed), Options{}).Plan.Print(&text)
-		p, err := ParsePlan(&text)
-		harness.Must(t, err)
-		if RunPlan(NewServicePlan(seed), Options{LogLevel: -1}).Hash != RunPlan(p, Options{Log: io.Discard}).Hash {
-			t.Errorf("seed %d: the replay is another run", seed)
 		}
 	}
 }

@@ -14,11 +14,13 @@ var _ servicecore.Examiner = (*process)(nil)
 
 // votes returns what the daemon has read from its file.
 func (n *serviceNode) votes() *servicecore.Votes {
+	p := &n.s.Plan
 	v := &servicecore.Votes{
-		Total: uint64(len(n.nodelist())), Shrinking: strings.Contains(n.read, "two_node") || n.s.Plan.LastManStandingMs > 0,
+		Of: map[uint32]uint32{}, Device: uint64(p.deviceVotes()), Total: uint64(len(n.nodelist()) + p.deviceVotes()),
+		Shrinking: strings.Contains(n.read, "two_node") || p.LastManStandingMs > 0 || p.Expected > 0,
 	}
-	if n.s.plan.Arbiter > 0 {
-		v.Device, v.Total = 1, v.Total+1
+	for i, votes := range p.Votes {
+		v.Of[uint32(i+1)], v.Total = uint32(votes), v.Total+uint64(votes)-1
 	}
 	return v
 }

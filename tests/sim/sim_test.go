@@ -20,13 +20,14 @@ import (
 // The profile of allocations costs a run 5 % of its time. -test.memprofilerate turns it on.
 func init() { runtime.MemProfileRate = 0 }
 
-// TestSim runs SEEDS seeds, from FIRST on, or with their log the one that SEED names or the plan in the file PLAN. With PARTIAL=1
-// they are seeds of partial networks, with GUARDIANS=1 the usual ones with guardians, with REPLACE=1 those with daemons that are
-// replaced while they run, with ADMIN=1 those with a configuration that changes, with SAFE=1 those with safe messages.
+// TestSim runs SEEDS seeds, from FIRST on, or with their log the one that SEED names or the plan in the file PLAN. WITH is a filter.
 func TestSim(t *testing.T) {
-	mode := selectedMode(os.Getenv)
+	with := selectedFilter(os.Getenv)
+	filter, err := ParseFilter(with)
+	harness.Must(t, err)
 	if seed.Selected() {
-		replay(t, mode.plan(seed.One(t, 0)))
+		fmt.Println("#", filter.choose(seed.One(t, 0)))
+		replay(t, filter.Plan(seed.One(t, 0)))
 		return
 	}
 	if s := os.Getenv("PLAN"); s != "" {
@@ -42,39 +43,8 @@ func TestSim(t *testing.T) {
 		replay(t, p)
 		return
 	}
-	first, seeds := seed.Range(t, 1, seedCount(2000))
-	runSeeds(t, first, seeds, mode)
-}
-
-// TestPartialNetworks is a few seeds of networks that stay partial for minutes.
-func TestPartialNetworks(t *testing.T) {
-	seeds := seedCount(60)
-	runSeeds(t, 1, seeds, partialMode)
-}
-
-// TestGuardians lets the guardians of daemons that die speak, at all moments: while rings form, before the daemon comes back and
-// while its last word is still on the way. The usual promises hold.
-func TestGuardians(t *testing.T) {
-	seeds := seedCount(100)
-	runSeeds(t, 1, seeds, guardedMode)
-}
-
-// TestAdministered changes links, keys and the list of nodes at random moments, under all faults. Not all nodes hear of it.
-func TestAdministered(t *testing.T) {
-	seeds := seedCount(300)
-	runSeeds(t, 1, seeds, administeredMode)
-}
-
-// TestReplaced replaces running daemons at random moments, under all faults. Nobody may notice.
-func TestReplaced(t *testing.T) {
-	seeds := seedCount(200)
-	runSeeds(t, 1, seeds, replacedMode)
-}
-
-// TestSafeDelivery mixes safe and agreed messages, under all faults.
-func TestSafeDelivery(t *testing.T) {
-	seeds := seedCount(200)
-	runSeeds(t, 1, seeds, safeMode)
+	first, seeds := seed.Range(t, 1, seedCount(3600))
+	runSeeds(t, first, seeds, with)
 }
 
 // seedCount returns this tier's share of the seeds that the long tier runs.
@@ -82,10 +52,10 @@ func seedCount(long uint64) uint64 {
 	return harness.Pick(harness.Long, harness.Pick(harness.System, long/20, long/3), long)
 }
 
-func runSeeds(t *testing.T, first, seeds uint64, mode seedMode) {
+func runSeeds(t *testing.T, first, seeds uint64, with string) {
 	t.Helper()
 	start := cpuTime(t)
-	sum := RunSeeds(first, seeds, mode.plan, runtime.GOMAXPROCS(0), func(r *Result) {
+	sum := RunSeeds(first, seeds, mustFilter(with).Plan, runtime.GOMAXPROCS(0), func(r *Result) {
 		for i, v := range r.Violations {
 			if i == 3 {
 				t.Errorf("seed %d: %d more", r.Seed, len(r.Violations)-i)
@@ -95,13 +65,13 @@ func runSeeds(t *testing.T, first, seeds uint64, mode seedMode) {
 		}
 		if len(r.Violations) > 0 {
 			var b strings.Builder
-			r.Plan.Print(&b)
+			New(r.Seed, mustFilter(with).Plan(r.Seed), Options{}).Plan.Print(&b)
 			t.Logf("plan of seed %d:\n%s", r.Seed, b.String())
 		}
 	})
 	fmt.Print(sum.Table(cpuTime(t) - start))
 	for _, seed := range sum.Failed {
-		fmt.Println("repeat with:", mode.replayCommand(seed))
+		fmt.Println("repeat with:", replayCommand(with, seed))
 	}
 }
 
@@ -172,13 +142,14 @@ func TestPlanText(t *testing.T) {
 		if p.Print(&again); again.String() != text.String() {
 			t.Fatalf("seed %d:\n%s\nbecomes\n%s", seed, text.String(), again.String())
 		}
-		if seed%10 == 0 {
+		if seed%5 == 0 {
 			if a, b := Run(seed, Options{LogLevel: -1}), RunPlan(p, Options{LogLevel: -1}); a.Hash != b.Hash {
 				t.Errorf("seed %d: its text is another run", seed)
 			}
 		}
 	}
-	for _, bad := range []string{"nodes", "nodes many", "nonsense 3", "at 1s nothing", "at kill", "at 1s kill node", "own 99 x", "cold-start maybe"} {
+	for _, bad := range []string{"nodes", "nodes many", "nonsense 3", "at 1s nothing", "at kill", "at 1s kill node", "own 99 x", "cold-start maybe",
+		"during", "during loss node", "during loss direction up"} {
 		if _, err := ParsePlan(strings.NewReader(bad)); err == nil {
 			t.Errorf("%q is read", bad)
 		}

@@ -1,28 +1,11 @@
 package sim
 
 import (
-	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/net/simnet"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
-
-// NewSitesPlan is a plan of one of the other modes, with the nodes spread over up to three sites. It leaves out what disables
-// the token shortcuts, and gives a ring the time to start them between two faults.
-func NewSitesPlan(seed uint64) Plan {
-	r := rand.New(rand.NewPCG(seed, 0x7369746573))
-	p := pick(r, NewPlan, NewGuardedPlan, NewReplacedPlan, NewAdministeredPlan)(seed)
-	p.CRules, p.Foreign, p.WindowSize, p.MaxMessages = nil, nil, 0, 0
-	p.FaultEvery, p.SafeEvery = max(p.FaultEvery, 500*time.Millisecond), pick(r, 0, 0, 0, 10)
-	for range p.Nodes {
-		p.Sites = append(p.Sites, pick(r, 0, 0, 1, 1, 2))
-	}
-	hop := time.Duration(slices.Min(p.TokenMs)) * time.Millisecond / time.Duration(p.Nodes)
-	p.Distance = min(between(r, time.Millisecond, 10*time.Millisecond), hop/16)
-	return p
-}
 
 const sequencedFrames = "frames that wait for a majority"
 

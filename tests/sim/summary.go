@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +21,8 @@ type Summary struct {
 	Excused map[string]int
 	CRules  int
 	Failed  []uint64
+	// Checkers counts the seeds that each checker applies to, by the reason for which it has not judged them; "" is judged.
+	Checkers map[string]map[string]int
 	// Slowest is the healing that took the largest part of its bound.
 	Slowest     float64
 	SlowestSeed uint64
@@ -29,7 +32,13 @@ type Summary struct {
 func (s *Summary) Add(r *Result) {
 	if s.Faults == nil {
 		s.Faults, s.Violations, s.Excused = map[string]int{}, map[string]int{}, map[string]int{}
-		s.Reached = map[string]int{}
+		s.Reached, s.Checkers = map[string]int{}, map[string]map[string]int{}
+	}
+	for checker, reason := range r.Unjudged {
+		if s.Checkers[checker] == nil {
+			s.Checkers[checker] = map[string]int{}
+		}
+		s.Checkers[checker][reason]++
 	}
 	for path := range r.Reached {
 		s.Reached[path]++
@@ -135,6 +144,7 @@ func (s *Summary) Table(real time.Duration) string {
 	for _, k := range sortedKeys(s.Reached) {
 		line("  "+k, "%d", s.Reached[k])
 	}
+	s.coverage(line)
 	line("runs with C's rules", "%d", s.CRules)
 	for _, k := range sortedKeys(s.Excused) {
 		line("  break "+k, "%d", s.Excused[k])
@@ -150,11 +160,4 @@ func (s *Summary) Table(real time.Duration) string {
 	return b.String()
 }
 
-func sortedKeys(m map[string]int) []string {
-	var keys []string
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
-	return keys
-}
+func sortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/daemon/net/simnet"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // A plan is written one setting to a line, in the names of the fields of Plan in lower case; what is zero is left out. Then
@@ -26,6 +29,12 @@ import (
 //	cold-start yes
 //	at 1.2s partition groups 1,2|3 for 3s
 //	at 2s crash-at-frame node 2 frame memb_commit_token count 3 for 1.5s
+//
+// Lasting and passing faults have the fields of fault.Fault:
+//
+//	traffic name steady size 3000 interval 250ms burst 100x300 burst-interval 5s
+//	scenario length 4s period 9s repeats 2 writer 3
+//	during loss node 3 direction inbound percent 50
 //
 // What Print writes, Parse reads to the same plan, and the same plan is the same run.
 
@@ -50,6 +59,10 @@ func (p *Plan) Print(w io.Writer) {
 		f, name := v.Field(i), dashed(v.Type().Field(i).Name)
 		switch name {
 		case "faults", "story":
+		case "during":
+			for _, f := range p.During {
+				fmt.Fprintf(w, "during %s %s\n", dashed(string(f.Kind)), printValue(reflect.ValueOf(f)))
+			}
 		case "own":
 			for n, s := range p.Own {
 				if s != "" {
@@ -101,11 +114,13 @@ func printValue(v reflect.Value) string {
 			sides = append(sides, strings.ReplaceAll(strings.Trim(fmt.Sprint(g), "[]"), " ", ","))
 		}
 		return strings.Join(sides, "|")
-	case simnet.Conditions, ServicePlan:
+	case faults.Batch:
+		return fmt.Sprintf("%dx%d", x.Count, x.Size)
+	case simnet.Conditions, ServicePlan, ScenarioPlan, faults.Traffic, fault.Fault:
 		var list []string
 		c := reflect.ValueOf(x)
 		for i := range c.NumField() {
-			if !c.Field(i).IsZero() {
+			if !c.Field(i).IsZero() && c.Type().Field(i).Name != "Kind" {
 				list = append(list, dashed(c.Type().Field(i).Name)+" "+printValue(c.Field(i)))
 			}
 		}
@@ -139,6 +154,14 @@ func (p *Plan) parseLine(words []string) error {
 		f, err := parseFault(args)
 		p.Story = append(p.Story, f)
 		return err
+	case "during":
+		for _, kind := range slices.Concat(faults.Kinds(), faults.Outages()) {
+			if len(args) > 0 && args[0] == dashed(string(kind)) {
+				p.During = append(p.During, fault.Fault{Kind: kind})
+				return setValue(reflect.ValueOf(&p.During[len(p.During)-1]).Elem(), args[1:])
+			}
+		}
+		return fmt.Errorf("during needs the kind of a lasting or passing fault")
 	case "own":
 		n, err := strconv.Atoi(strings.Join(args[:min(1, len(args))], ""))
 		if err != nil || n < 1 || n > 32 {
@@ -229,7 +252,16 @@ func setValue(v reflect.Value, args []string) (err error) {
 			}
 			*x = append(*x, g)
 		}
-	case *simnet.Conditions, *ServicePlan:
+	case *faults.Batch:
+		_, err = fmt.Sscanf(one, "%dx%d", &x.Count, &x.Size)
+	case *fault.Direction:
+		if *x = fault.Direction(slices.Index([]string{"two-way", "inbound", "outbound"}, one)); *x < 0 {
+			return fmt.Errorf("%q is no direction", one)
+		}
+	case *simnet.Conditions, *ServicePlan, *ScenarioPlan, *faults.Traffic, *fault.Fault:
+		if len(args)%2 != 0 {
+			return fmt.Errorf("%s has no value", args[len(args)-1])
+		}
 		for ; len(args) > 1; args = args[2:] {
 			if err := setField(reflect.ValueOf(x).Elem(), args[0], args[1:2]); err != nil {
 				return err

@@ -156,7 +156,7 @@ func (k *trafficClient) event(msg []byte) {
 		}
 	case ipcmsg.CPGEventTotemConfchg:
 		e := must(ipcmsg.ParseCPGTotemConfchgEvent(msg))
-		k.record(clients.Event{Kind: clients.Installed, Ring: clients.Ring{Seq: int(e.RingID.Seq), Representative: int(e.RingID.NodeID)}})
+		k.record(clients.Event{Kind: clients.Installed, Ring: clients.Ring{Seq: int(e.RingID.Seq - c.Plan.StoredSeq), Representative: int(e.RingID.NodeID)}})
 	case ipcmsg.CPGEventConfchg:
 		e, _ := ipcmsg.ParseCPGConfchgEvent(msg)
 		for _, m := range e.Left {

@@ -11,6 +11,15 @@ import (
 // hold is how long before a fault the timers may have started: they count from the last visit of the token.
 func hold(s faults.Scenario) time.Duration { return s.TokenTimeout() / 5 }
 
+// tolerated shortens a time for which a fault must be tolerated. With silence_timeout, an isolated node may give up quorum after nine
+// tenths of it, counted from the last token, which an idle ring holds for another tenth.
+func tolerated(s faults.Scenario, d time.Duration) time.Duration {
+	if d -= hold(s); s.Silence > 0 {
+		return min(d, s.Silence*8/10)
+	}
+	return d
+}
+
 // roundTrip is the delay that the faults add to a rotation. Queues prolong a fault by as much.
 func roundTrip(s faults.Scenario) (d time.Duration) {
 	for _, f := range s.Faults {
@@ -81,9 +90,9 @@ func LongestStall(s faults.Scenario) time.Duration {
 // readmissionTime is a few seconds, after a membership change that the fault has disrupted has timed out.
 func readmissionTime(s faults.Scenario) time.Duration { return s.FailureTimeout() + 5*time.Second }
 
-// impostor reports whether a clone can take over a member's address. It then is that member as far as the others can tell,
+// Impostor reports whether a clone can take over a member's address. It then is that member as far as the others can tell,
 // but it has no trace and no quorum device, and the end of the fault is its crash.
-func impostor(s faults.Scenario) bool {
+func Impostor(s faults.Scenario) bool {
 	return !s.Pinned && slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.SameAddress })
 }
 
@@ -94,4 +103,9 @@ func HealthyMajority(s faults.Scenario) bool {
 	return 2*len(healthy) > s.Nodes && s.HaveMostVotes(healthy) &&
 		!slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Node == fault.AllNodes && f.Groups == nil }) &&
 		!slices.ContainsFunc(s.CNodes, func(id int) bool { return s.Transport != "knet" || slices.Contains(healthy, id) })
+}
+
+// BoundsStalls reports whether the rules limit the stalls of the healthy nodes.
+func BoundsStalls(s faults.Scenario) bool {
+	return HealthyMajority(s) && !s.NoQuarantine && !Impostor(s) && !keepsItsWrites(s)
 }

@@ -24,19 +24,27 @@ type checker struct {
 // continue until the cluster has recovered.
 func Check(s faults.Scenario, run clients.Run) (clients.Score, []Violation) {
 	c := checker{s: s, run: run, score: run.Score(s.Healthy()), healthy: clients.SetOf(s.Healthy()...)}
-	c.owners()
+	if !s.Shrinking {
+		c.owners()
+	}
 	if HealthyMajority(s) {
 		c.healthyNodes()
 	}
-	if impostor(s) {
+	if Impostor(s) {
 		return c.score, c.found
 	}
-	c.commits()
+	if !s.Shrinking {
+		c.commits()
+	}
 	c.earlyEviction()
 	c.readmission()
 	if HealthyMajority(s) {
 		c.toleratedNodes()
+	}
+	if BoundsStalls(s) {
 		c.stalls()
+	}
+	if HealthyMajority(s) && !s.NoQuarantine {
 		c.probation()
 	}
 	return c.score, c.found
@@ -79,7 +87,7 @@ func (c *checker) commits() {
 // owners exempts C nodes, which keep their quorum for as long as their membership changes fail. A clone with most of the
 // votes has quorum by itself.
 func (c *checker) owners() {
-	if impostor(c.s) && c.s.HaveMostVotes(c.s.Faulty()) {
+	if Impostor(c.s) && c.s.HaveMostVotes(c.s.Faulty()) {
 		return
 	}
 	if owners := c.score.Owners &^ clients.SetOf(c.s.CNodes...); owners != 0 {

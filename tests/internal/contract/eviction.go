@@ -20,14 +20,14 @@ const (
 
 // EarliestEviction returns the time from which the faults of a scenario can justify an eviction, or [Never].
 func EarliestEviction(s faults.Scenario) time.Duration {
-	if impostor(s) {
+	if Impostor(s) {
 		s.Length, s.Repeats = 0, 0
 	}
 	// Only the C daemon waits for its disk.
 	s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Fault) bool {
 		return f.Kind == fault.HungDisk && !slices.Contains(s.CNodes, f.Node)
 	})
-	tolerated, count := s.FailureTimeout()-hold(s), 0
+	limit, count := tolerated(s, s.FailureTimeout()), 0
 	for _, d := range s.Disturbances(linkRecovery(s)) {
 		length := d.Length() + roundTrip(s)
 		if length >= s.TokenTimeout() {
@@ -36,8 +36,8 @@ func EarliestEviction(s faults.Scenario) time.Duration {
 		switch {
 		case count == strikes:
 			return d.From
-		case length >= tolerated:
-			return d.From + tolerated
+		case length >= limit:
+			return d.From + limit
 		}
 	}
 	return Never
@@ -60,7 +60,7 @@ func (c *checker) earlyEviction() {
 	case hardlyWorks(c.s) && c.longestWait(first) >= c.s.FailureTimeout():
 	case c.since(first) < earliest:
 		c.fail("early-eviction", "%s at %v, before %v", what, c.since(first), earliest)
-	case c.longestWait(first) < c.s.TokenTimeout()-hold(c.s):
+	case c.longestWait(first) < tolerated(c.s, c.s.TokenTimeout()):
 		c.fail("early-eviction", "%s at %v, but no write has waited more than %v", what, c.since(first), c.longestWait(first))
 	}
 }
@@ -118,9 +118,6 @@ func (c *checker) healthyNodes() {
 
 // stalls demands the evictions that end long or repeated stalls.
 func (c *checker) stalls() {
-	if keepsItsWrites(c.s) {
-		return
-	}
 	if limit := LongestStall(c.s); c.score.Longest > limit {
 		c.fail("long-stall", "a healthy node waits for more than %v", limit)
 	}

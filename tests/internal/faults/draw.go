@@ -18,8 +18,7 @@ func Draw(seed uint64) Scenario {
 		Nodes:     pick(r, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7),
 		Transport: pick(r, "knet", "knet", "knet", "knet", "knet", "knet", "knet", "udpu", "udpu", "udp"),
 		Token:     pick(r, time.Second, 3*time.Second),
-		Traffic: pick(r, Steady(200), Steady(1000), Steady(3000), Steady(10_000), Steady(60_000), Steady(100_000),
-			Pmxcfs(), Pmxcfs(), Pacemaker(), DLM()),
+		Traffic:   DrawTraffic(r),
 	}
 	if r.IntN(4) == 0 {
 		for _, i := range r.Perm(s.Nodes)[:1+r.IntN(s.Nodes-1)] {
@@ -27,7 +26,18 @@ func Draw(seed uint64) Scenario {
 		}
 		slices.Sort(s.CNodes)
 	}
+	s.DrawLasting(r)
+	return s
+}
 
+// DrawTraffic returns a traffic pattern.
+func DrawTraffic(r *rand.Rand) Traffic {
+	return pick(r, Steady(200), Steady(1000), Steady(3000), Steady(10_000), Steady(60_000), Steady(100_000),
+		Pmxcfs(), Pmxcfs(), Pacemaker(), DLM())
+}
+
+// DrawLasting gives a cluster one or two faults that last until the end.
+func (s *Scenario) DrawLasting(r *rand.Rand) {
 	kinds := append(Kinds(), fault.Loss, fault.Loss, fault.Loss, fault.Flap, fault.Flap)
 	first := drawFault(r, pick(r, kinds...), 1+r.IntN(s.Nodes))
 	s.Faults = []fault.Fault{first}
@@ -50,7 +60,6 @@ func Draw(seed uint64) Scenario {
 		s.Duration = max(s.Duration, f.Period+s.StallLimit())
 	}
 	s.Duration = s.Duration.Round(time.Second)
-	return s
 }
 
 func drawFault(r *rand.Rand, kind fault.Kind, node int) fault.Fault {

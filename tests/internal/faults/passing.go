@@ -12,23 +12,38 @@ import (
 func DrawAny(seed uint64) Scenario {
 	s, r := Draw(seed), rand.New(rand.NewPCG(seed, 0x70617373))
 	if seed%2 == 0 {
-		s.Faults = drawPassing(r, s.Nodes)
-		s.drawEpisodes(r)
+		s.DrawPassing(r)
 	}
-	s.Writer = 1 + r.IntN(s.Nodes)
-	if faulty := s.Faulty(); len(faulty) > 0 {
-		s.Writer = pick(r, faulty...)
-	}
+	s.DrawWriter(r)
 	switch r.IntN(6) {
 	case 0:
 		s.Votes = slices.Repeat([]int{1}, s.Nodes)
 		s.Votes[pick(r, s.Writer-1, r.IntN(s.Nodes))] = pick(r, 2, s.Nodes)
 	case 1:
-		if s.Device = LMS; s.Nodes%2 == 0 {
-			s.Device = pick(r, FFSplit, FFSplit, FFSplit, LMS)
-		}
+		s.DrawDevice(r)
 	}
 	return s
+}
+
+// DrawPassing gives a cluster a fault that ends, and may return.
+func (s *Scenario) DrawPassing(r *rand.Rand) {
+	s.Faults = drawPassing(r, s.Nodes)
+	s.drawEpisodes(r)
+}
+
+// DrawWriter prefers a faulty node.
+func (s *Scenario) DrawWriter(r *rand.Rand) {
+	s.Writer = 1 + r.IntN(s.Nodes)
+	if faulty := s.Faulty(); len(faulty) > 0 {
+		s.Writer = pick(r, faulty...)
+	}
+}
+
+// DrawDevice adds a quorum device whose algorithm suits the number of nodes.
+func (s *Scenario) DrawDevice(r *rand.Rand) {
+	if s.Device = LMS; s.Nodes%2 == 0 {
+		s.Device = pick(r, FFSplit, FFSplit, FFSplit, LMS)
+	}
 }
 
 // Outages returns the classes of faults that are drawn only as passing ones.

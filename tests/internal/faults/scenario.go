@@ -25,6 +25,10 @@ type Scenario struct {
 	Votes          []int  // by node ID - 1; nil is one each
 	Device         string // the algorithm of the quorum device, if there is one
 	TieBreaker     bool   // quorum.auto_tie_breaker
+	// Only simulated clusters have these settings. Silence is silence_timeout, and Shrinking says that an option of votequorum
+	// lets two partitions have quorum.
+	Silence                 time.Duration
+	NoQuarantine, Shrinking bool
 	// Pinned says that a clone with a member's address cannot take that member's place.
 	Pinned bool
 	Writer int // the node, if any, that writes in a closed loop when the faults start; see [WriterLead]
