@@ -69,7 +69,7 @@ func (d *draw) votes() {
 	case d.has("weighted"):
 		p.Votes = slices.Repeat([]int{1}, p.Nodes)
 		p.Votes[d.IntN(p.Nodes)] = pick(d.Rand, 2, p.Nodes)
-	case d.has("qdevice") && d.has("random staged") && !d.has("service=none"):
+	case d.has("qdevice") && p.Nodes%2 == 0 && d.has("random staged") && !d.has("service=none"):
 		p.Service.Arbiter = between(d.Rand, 100*time.Millisecond, arbiterTimeout-time.Second)
 	case d.has("qdevice"):
 		s := faults.Scenario{Nodes: p.Nodes}

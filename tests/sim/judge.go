@@ -119,6 +119,9 @@ func (c *Cluster) judgeLives() {
 	if changed.holds {
 		quorum = nil
 	}
+	// Rings without a common node can follow each other only with a device, and a paused daemon cannot report that it has lost its vote.
+	stopped := exemption{rules.DeviceVotes > 0 && len(c.Plan.During) == 0 && slices.ContainsFunc(c.lives, wasPaused), "a daemon with a quorum device is paused"}
+	quorum = slices.DeleteFunc(quorum, func(v history.Violation) bool { return stopped.holds && v.Property == history.SplitBrain })
 	var healing []history.Violation
 	if c.services == nil || c.whole {
 		healing = history.CheckHealing(c.lives, history.Healing{From: c.micros(c.healed), Bound: int64(c.bound() / time.Microsecond)})
@@ -130,7 +133,7 @@ func (c *Cluster) judgeLives() {
 	}
 	excusedQuorum := c.excusedAny("votes", "stale-quorum")
 	c.applies(checkQuorum, changed, excusedQuorum)
-	c.applies(checkSplitBrain, changed, excusedQuorum, exemption{
+	c.applies(checkSplitBrain, changed, excusedQuorum, stopped, exemption{
 		rules.TwoNode || rules.AutoTieBreaker || rules.LastManStanding > 0 || rules.Expected > 0, "an option of votequorum permits it",
 	})
 	c.applies(checkLiveness, c.excusedAny("liveness", "reload"), exemption{c.services != nil && !c.whole, "only the service's recovery is awaited"})
@@ -140,4 +143,8 @@ func (c *Cluster) judgeLives() {
 			c.violate(string(v.Property), "map of %v: %v", m.p.h, v)
 		}
 	}
+}
+
+func wasPaused(l *history.Life) bool {
+	return slices.ContainsFunc(l.Steps, func(s history.Step) bool { return s.Kind == history.LifeStands })
 }

@@ -65,6 +65,7 @@ func serviceWith(state string) func(*draw) {
 func (d *draw) oldRelease() {
 	p := d.p
 	p.OldRelease, p.Service.Mixed = d.someNodes(1+d.IntN(p.Nodes)), true
+	p.Service.Fencing = p.Service.Fencing || p.shrinking() // that release serves wherever it has quorum
 }
 
 // shrinking reports whether half of the votes or less can keep quorum.

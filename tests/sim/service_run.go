@@ -98,7 +98,7 @@ func (s *services) run() (r *Result) {
 
 func (s *services) recordCoverage() {
 	l := &s.ledger
-	s.applies(checkRecovery)
+	s.applies(checkRecovery, s.excusedAny("ghost"))
 	if s.plan.State == stateLeases {
 		s.applies(checkLocks)
 	} else {
@@ -176,10 +176,26 @@ func (s *services) awaitService() bool {
 			active = s.world.Now()
 		}
 	}
-	if len(s.violations) == 0 && !s.stormed {
+	if ghosts := s.ghosts(); len(s.violations) == 0 && len(ghosts) > 0 {
+		s.blame(ghosts, "ghost", "the group keeps exited processes of nodes %v: %s", ghosts, s.describe())
+	} else if len(s.violations) == 0 && !s.stormed {
 		s.violate("recovery", "not all nodes serve after %v without a fault: %s", recoveryBound, s.describe())
 	}
 	return false
+}
+
+// ghosts returns the nodes of which a process has exited, and is still a member for another.
+func (s *services) ghosts() (nodes []uint32) {
+	for _, n := range s.nodes {
+		for _, p := range n.data.processes {
+			for _, m := range p.machine.Members() {
+				if !slices.ContainsFunc(s.nodes[m.Node-1].data.processes, func(o *process) bool { return o.self == m }) {
+					nodes = append(nodes, m.Node)
+				}
+			}
+		}
+	}
+	return nodes
 }
 
 // checkEnd stops the clients, and compares the replicas.

@@ -17,7 +17,7 @@ func (d *draw) stagedFaults() {
 	p := d.p
 	durable, leases := p.Service.State == stateDurable, p.Service.State == stateLeases
 	// Any one node may fail, and the others continue.
-	redundant := p.Nodes >= 3 && p.Votes == nil && p.Expected == 0
+	redundant := p.Nodes >= 3 && p.Votes == nil && p.Expected == 0 && p.Device == ""
 	plain := redundant && p.Service.Arbiter == 0 && !p.Service.Fencing
 	var suitable []func()
 	for _, script := range []struct {
@@ -28,7 +28,7 @@ func (d *draw) stagedFaults() {
 		{d.failedNode, redundant || p.Service.Arbiter > 0},
 		{d.majorityRestart, durable && plain && !p.WaitForAll},
 		{d.shrinking, !leases && plain && p.Nodes == 3 && d.has("majority")},
-		{d.successiveFailures, plain && p.Nodes >= 4 && p.LastManStandingMs > 0},
+		{d.successiveFailures, plain && p.Nodes >= 4 && p.LastManStandingMs > 0 && !d.has("admin")}, // a reload expects all votes again
 		{d.forgottenOption, durable && p.Nodes >= 3},
 		{d.catchUp, durable && p.Nodes <= 5 && plain && !p.throttled()},
 		{d.pair, p.TwoNode && !p.Service.Fencing},
@@ -104,7 +104,7 @@ func (d *draw) sickMinority() {
 func (d *draw) failedNode() {
 	p := d.p
 	name := pick(d.Rand, "power cut", "stop node", "partition", "freeze node")
-	if p.Nodes == 2 { // the device may prefer a node that still runs
+	if p.Service.Arbiter > 0 { // the arbiter waits for any daemon that is alive
 		name = "power cut"
 	}
 	pause := p.ringRecovery() + p.Service.Arbiter + maxPause

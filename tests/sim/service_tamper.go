@@ -53,8 +53,7 @@ func (n *serviceNode) replaceHost(f *Fault) func() {
 	tampering((*serviceNode).wipe)(n, f)
 	return func() {
 		if !n.up() && !slices.ContainsFunc(n.s.nodes, func(o *serviceNode) bool { return o.up() && slices.Contains(o.ringNodes, uint32(n.id)) }) {
-			n.stored = 0
-			n.s.Plan.OldDisk = true
+			n.stored, n.s.Plan.OldDisk = n.s.Plan.StoredSeq, true
 		}
 		n.reboot()
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/internal/clients"
@@ -44,7 +45,7 @@ func (c *Cluster) startTraffic(t faults.Traffic) []*trafficClient {
 		h.nextPID++
 		k := &trafficClient{h: h}
 		k.conn = h.proc.connect(service.CPG, h.nextPID, k)
-		k.conn.send(ipcmsg.CPGJoinRequest{Group: []byte("traffic"), PID: h.nextPID}.Append(nil))
+		k.join()
 		all = append(all, k)
 	}
 	c.run(time.Second)
@@ -171,5 +172,14 @@ func (k *trafficClient) event(msg []byte) {
 	}
 }
 
-func (*trafficClient) reply([]byte)  {}
+func (k *trafficClient) join() {
+	k.conn.send(ipcmsg.CPGJoinRequest{Group: []byte("traffic"), PID: k.conn.pid}.Append(nil))
+}
+
+func (k *trafficClient) reply(msg []byte) {
+	if h := must(ipcmsg.ParseResponseHeader(msg)); h.ID == ipcmsg.CPGResJoin && h.Error == cserr.TryAgain {
+		k.h.c.world.After(time.Millisecond, k.join)
+	}
+}
+
 func (*trafficClient) closed(string) {}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/internal/clients"
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
@@ -48,6 +49,9 @@ func (a availability) harm(s faults.Scenario) clients.Score {
 	score, mask := a.run.Score(observers), clients.SetOf(s.Healthy()...)
 	r := score.Resets
 	score.Resets = clients.Resets{Proxmox: r.Proxmox & mask, Pacemaker: r.Pacemaker & mask, SBD: r.SBD & mask, DLM: r.DLM & mask}
+	if s.Shrinking { // both sides may commit, and the sooner they do, the more the merge undoes
+		score.Lost, score.Owners = 0, 0
+	}
 	return score
 }
 
@@ -55,6 +59,13 @@ func (a availability) harm(s faults.Scenario) clients.Score {
 // another seed, and the twin runs only if there is harm.
 func (r *Result) judgeByTwin(p Plan) {
 	s, ours, theirs := p.scenario(), r.availability, availability{}
+	// C's rules have no safe messages, and fewer rare paths. Both cost time, so the twin and the further rounds lack them.
+	p.SafeEvery, p.Buggify = 0, 0
+	twin := p.twin()
+	// A hung disk stops a C daemon, and thereby ends its other faults.
+	twin.During = slices.DeleteFunc(slices.Clone(p.During), func(f fault.Fault) bool {
+		return f.Kind == fault.HungDisk && len(p.During) > 1 && !slices.Contains(p.CRules, f.Node)
+	})
 	var worse []clients.Criterion
 	for round := range uint64(twinRounds) {
 		if round > 0 {
@@ -65,7 +76,8 @@ func (r *Result) judgeByTwin(p Plan) {
 			return
 		}
 		r.Faults["availability: runs with C's rules"]++
-		if theirs = play(p.twin(), Options{LogLevel: -1}).availability; theirs.run.Traces == nil {
+		twin.Seed = p.Seed
+		if theirs = play(twin, Options{LogLevel: -1}).availability; theirs.run.Traces == nil {
 			return
 		}
 		now := ours.harm(s).WorseThan(theirs.harm(s))
