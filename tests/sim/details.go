@@ -97,7 +97,7 @@ func (p *Plan) hop() time.Duration {
 
 func (d *draw) network() {
 	p, shortest := d.p, 100*time.Microsecond
-	if !d.busy() { // idle rotations would take most of the CPU time
+	if !d.has("service=none") { // idle rotations would take most of the CPU time
 		shortest = 500 * time.Microsecond
 	}
 	delay := min(between(d.Rand, shortest, 4*time.Millisecond), p.hop()/8)
@@ -204,7 +204,7 @@ func (d *draw) load() {
 	p.SpyEvery = between(d.Rand, 100*time.Millisecond, 2*time.Second)
 	switch {
 	case !d.busy():
-		p.ClientStep, p.Burst, p.SpyEvery = 2*time.Second, 1, 2*time.Second
+		p.ClientStep, p.Burst, p.SpyEvery = 5*time.Second, 1, 3*time.Second
 	case p.Nodes > 8:
 		p.ClientStep *= time.Duration(p.Nodes / 4)
 	case p.throttled(): // what is queued when the faults end must be sent within the bound

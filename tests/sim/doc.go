@@ -3,44 +3,34 @@
 // a network in memory. No sockets, no clock, no goroutine: one seed decides
 // everything and gives the same run each time, on any machine.
 //
-//	seed -> Plan -> Cluster of hosts -> processes (node.Node) <- clients
-//	                  |                       |
-//	                  faults               histories -> tests/history
+//	seed -> options -> Plan -> Cluster of hosts -> processes (node.Node) <- clients
+//	                             |                       |
+//	                             faults               histories -> checkers
 //
 // A run has four parts:
 //
-//  1. The seed decides a [Plan]: nodes, their configurations, the network and the
-//     faults. Each seed leaves out some kinds of faults. So the others meet in
-//     combinations that all kinds together would bury (swarm testing).
-//  2. Clients join and leave process groups, send, and follow quorum and keys of
-//     the map. Faults happen.
-//  3. The faults stop, and all nodes are up. The cluster must become whole within
-//     [Plan.Bound].
-//  4. The judge looks at what the clients saw. It knows the promises, and nothing
-//     of how they are kept (tests/history).
+//  1. The seed draws a [Plan]: one option of each dimension, and then their details. A [Filter] restricts the options.
+//  2. Clients and services run while the faults occur.
+//  3. The faults stop, and all nodes are up. They must form one ring within [Plan.Bound].
+//  4. The checkers examine what the clients saw, and record whether they could judge the run.
 //
-// A plan is also a text (text.go). Cut down by hand what a failing seed prints, and
-// run it with make sim PLAN=file, or keep it in testdata.
+// docs/simulation.md lists the options, and docs/checkers.md the properties.
 //
-// Some plans make rare paths common (Env.Buggify): full windows and retransmit
-// lists, requests that nobody serves, frames closed early or late, no room in the
-// queue, tokens that are kept. In some the observers talk all the time. Some have nodes whose clocks drift, that come late
-// to everything, or that have settings of their own.
+//	options.go, generator.go                the dimensions and their conflicts; the choice of options
+//	details.go                              the cluster and its load
+//	draw.go, partial.go, scenario.go        random, partial, and lasting or passing faults
+//	text.go                                 the text form, which make sim PLAN=file replays
+//	judge.go, availability.go, twin.go      the checkers of the ring, and the comparison with C's rules
+//	coverage.go                             the share of seeds that each checker judges
 //
-// In a second family of plans ([NewPartialPlan]) the network stays partial for
-// minutes: two nodes do not hear each other, one is mute or deaf, the nodes are a
-// chain or a star. No ring lasts there. The judge bounds for how long a node may
-// go on to say that it is quorate.
-//
-// In a third family ([NewAdministeredPlan]) the configuration changes: links, keys, the
-// list of nodes. Nodes that are cut off or down do not hear of it.
+// A new dimension is one row of the table in options.go. It leaves the random numbers of the others as they are.
 //
 // # Replicated services
 //
-// In the plans of [NewServicePlan] the clients are the processes of a replicated service, with the real cores of packages
-// member and fencecore. docs/testing.md lists the faults and the properties. The files service_*.go have:
+// A plan can add the processes of a replicated service, with the real cores of packages
+// member and fencecore. The files service_*.go have:
 //
-//	plan, scenario, run                   what a seed decides, and the phases of a run
+//	plan, scenario, race, run             what a seed decides, and the phases of a run
 //	node, process, host, link, storage    what the supervisor and component.Server do
 //	disk, fencer, arbiter                 the disk, the power switch and the quorum device
 //	faults, tamper, blackout, admin       the faults, which a trigger can defer

@@ -27,8 +27,8 @@ func always(name string, apply func(*draw)) dimension {
 // The weights let each pair of options occur in one of 200 plans.
 var dimensions = []dimension{
 	{"faults", []option{
-		{"random", 44, (*draw).randomFaults}, {"partial", 9, (*draw).partialFaults}, {"lasting", 13, (*draw).lastingFaults},
-		{"passing", 13, (*draw).passingFaults}, {"staged", 12, (*draw).stagedFaults}, {"race", 9, (*draw).race},
+		{"random", 46, (*draw).randomFaults}, {"partial", 9, (*draw).partialFaults}, {"lasting", 12, (*draw).lastingFaults},
+		{"passing", 12, (*draw).passingFaults}, {"staged", 12, (*draw).stagedFaults}, {"race", 9, (*draw).race},
 	}},
 	{"quorum", []option{
 		{"majority", 28, nil}, {"wait_for_all", 10, func(d *draw) { d.p.WaitForAll = true }},

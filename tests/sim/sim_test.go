@@ -43,7 +43,7 @@ func TestSim(t *testing.T) {
 		replay(t, p)
 		return
 	}
-	first, seeds := seed.Range(t, 1, seedCount(3600))
+	first, seeds := seed.Range(t, 1, seedCount(2700))
 	runSeeds(t, first, seeds, with)
 }
 

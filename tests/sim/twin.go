@@ -77,7 +77,8 @@ func (r *Result) judgeByTwin(p Plan) {
 		}
 		r.Faults["availability: runs with C's rules"]++
 		twin.Seed = p.Seed
-		if theirs = play(twin, Options{LogLevel: -1}).availability; theirs.run.Traces == nil {
+		if theirs = play(twin, Options{LogLevel: -1}).availability; !theirs.unbounded {
+			r.Unjudged[checkAvailability] = "the run with C's rules ends early"
 			return
 		}
 		now := ours.harm(s).WorseThan(theirs.harm(s))
