@@ -22,5 +22,10 @@ var safeMutants = []codeMutant{
 func safeUnderLoss(p *Plan) {
 	gaps(p)
 	p.SafeEvery, p.SpyEvery = 2, 5*time.Millisecond
+	p.Trouble, p.FaultFor = 16*time.Second, 600*time.Millisecond
+	if p.Seed%2 == 0 { // the observers' messages go through the scheduler of the flows only behind a backlog
+		p.Clients, p.Burst, p.MaxSize, p.ClientStep, p.Leave, p.Die, p.Slow = 3, 10, 8000, 20*time.Millisecond, 0, 0, 0
+		p.WindowSize, p.MaxMessages, p.Calm.Delay, p.Rough.Delay = 20, 3, 4*time.Millisecond, 4*time.Millisecond
+	}
 	p.Faults = map[string]float64{"rough network": 4, "kill": 1, "crash at output": 2, "partition": 2, "partition at frame": 2}
 }

@@ -80,13 +80,19 @@ var plans = map[string]func(*Plan){
 	"sites":        filtered("random service=none groups sites c-nodes=no byte-order=no tuned=no"),
 	"kv":           filtered("random kv c-nodes=no"),
 	"races":        filtered("race c-nodes=no"),
-	"administered": filtered("random service=none admin majority udp"),
+	"administered": removals,
 	"replaced":     func(p *Plan) { p.ReplaceEvery = 40 * time.Millisecond },
 	"large":        func(p *Plan) { p.Large, p.Clients, p.Burst = 0.5, 3, 10 },
 	"waiting":      func(p *Plan) { p.WaitForAll, p.TwoNode, p.AutoTieBreaker = true, false, false },
 }
 
 func filtered(with string) func(*Plan) { return func(p *Plan) { *p = mustFilter(with).Plan(p.Seed) } }
+
+// removals takes nodes off the nodelist of a multicast ring.
+func removals(p *Plan) {
+	filtered("random service=none admin majority udp nodes=3 nodes=4 c-nodes=no")(p)
+	p.Faults["remove node"], p.Trouble, p.FaultEvery = 10, 10*time.Second, 500*time.Millisecond
+}
 
 func breakTies(p *Plan) {
 	p.setNodes(4)
