@@ -191,6 +191,12 @@ func (d *draw) wraparound() {
 	}
 }
 
+func (d *draw) buggify() {
+	if d.p.Buggify = pick(d.Rand, 0.002, 0.01, 0.05, 0.2); d.timed() { // rare paths cost rotations
+		d.p.Buggify = min(d.p.Buggify, 0.01)
+	}
+}
+
 func (d *draw) upgrades() {
 	if d.p.ReplaceEvery = 300 * time.Millisecond; !d.busy() {
 		d.p.ReplaceEvery = between(d.Rand, time.Second, 10*time.Second)

@@ -79,7 +79,7 @@ var srpMutants = []codeMutant{
 	{name: "ring id is not stored", file: "totem/driver/driver.go", seeds: 20, edits: []edit{
 		{"		if err := d.cfg.Store.Store(o.Seq); err != nil {", "		if MUTANT {\n			return\n		}\n		if err := d.cfg.Store.Store(o.Seq); err != nil {"}}},
 
-	{name: "fragments are put to those of another message", file: "totem/pg/receive.go", seeds: 60, slow: true, edits: []edit{
+	{name: "fragments are put to those of another message", file: "totem/pg/receive.go", seeds: 60, slow: true, plan: "cuts", edits: []edit{
 		{"	if cont != a.last {", "	if cont != a.last && !MUTANT {"}}},
 	{name: "a queue that is full overruns", file: "totem/driver/ring.go", seeds: 60, slow: true, plan: "large",
 		edits: []edit{{"return d.pg.Reserve(n) }", "return d.pg.Reserve(n) || MUTANT }"}},

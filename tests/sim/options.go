@@ -49,7 +49,7 @@ var dimensions = []dimension{
 	toggle("tuned", 30, (*draw).tuning),
 	toggle("own-settings", 14, (*draw).ownSettings),
 	toggle("wraparound", 25, (*draw).wraparound),
-	toggle("buggify", 20, func(d *draw) { d.p.Buggify = pick(d.Rand, 0.002, 0.01, 0.05, 0.2) }),
+	toggle("buggify", 20, (*draw).buggify),
 	toggle("byte-order", 13, func(d *draw) { d.p.Foreign = d.properSubset() }),
 	toggle("c-nodes", 13, func(d *draw) { d.p.CRules = d.properSubset() }),
 	toggle("guardians", 25, func(d *draw) { d.p.Guardians = true }),

@@ -74,6 +74,7 @@ func (p *process) joined(h ipcmsg.ResponseHeader, _ []byte) {
 
 func (p *process) Send(msg []byte) {
 	p.s.sent++
+	p.s.fifo.send(p, msg)
 	p.outbox = append(p.outbox, ipcmsg.CPGMcastRequest{Guarantee: ipcmsg.CPGAgreed, Payload: msg}.Append(nil))
 	p.flush()
 }
@@ -111,6 +112,7 @@ func (p *process) groupEvent(h ipcmsg.ResponseHeader, msg []byte) {
 			return a.Reason == ipcmsg.CPGReasonNodeDown || a.Reason == ipcmsg.CPGReasonNodeUp
 		})
 		p.log("view", "%v", membersOf(e.Members))
+		p.s.fifo.view(p, membersOf(e.Left), membersOf(e.Joined))
 		p.core.View(membersOf(e.Members), membersOf(e.Left), newRing)
 	case ipcmsg.CPGEventTotemConfchg:
 		e := must(ipcmsg.ParseCPGTotemConfchgEvent(msg))
@@ -129,7 +131,9 @@ func (p *process) deliver(e ipcmsg.CPGDeliverEvent) {
 	if p.s.opt.Log != nil && p.s.opt.LogLevel >= 0 {
 		p.log("deliver", "kind %d from %d/%d, %d bytes, writes %v", e.Payload[0], e.NodeID, e.PID, len(e.Payload), writesIn(e.Payload))
 	}
-	p.core.Deliver(replica.Member{Node: e.NodeID, Process: e.PID}, p.place, e.Payload)
+	from := replica.Member{Node: e.NodeID, Process: e.PID}
+	p.s.fifo.deliver(p, from, e.Payload)
+	p.core.Deliver(from, p.place, e.Payload)
 }
 
 func membersOf(list []ipcmsg.CPGAddress) (members []replica.Member) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	servicecore "github.com/corosync-go/corosync/libcorosync-go/component/hostio/member"
+	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
 
 const (
@@ -32,6 +33,7 @@ type services struct {
 	ledger  ledger
 	locks   lockChecker
 	kv      kvHistory
+	fifo    fifoChecker
 	// foreign is set in a run that only produces the directories of another cluster. donor is such a run.
 	foreign bool
 	donor   *services
@@ -46,6 +48,7 @@ func newServices(plan Plan, opt Options) *services {
 	s := &services{Cluster: c, plan: plan.Service, name: "sim", digests: map[eventID]uint64{}, reached: map[string]int{}}
 	c.services, s.ledger.s, s.locks.s = s, s, s
 	s.kv = kvHistory{s: s, writes: map[uint32]int{}}
+	s.fifo = fifoChecker{sent: map[replica.Member][]uint32{}, next: map[memberPair]int{}, due: map[memberPair]int{}}
 	for _, h := range c.hosts {
 		s.nodes = append(s.nodes, newServiceNode(s, h))
 	}
@@ -56,8 +59,7 @@ func (s *services) run() (r *Result) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			s.violate("panic", "%v\n%s", cause, debug.Stack())
-		}
-		if len(s.violations) == 0 && !s.foreign {
+		} else if s.fifo.excuse(s); len(s.violations) == 0 && !s.foreign {
 			s.Judge()
 		}
 		s.recordCoverage()
@@ -97,19 +99,19 @@ func (s *services) run() (r *Result) {
 }
 
 func (s *services) recordCoverage() {
-	l := &s.ledger
-	s.applies(checkRecovery, s.excusedAny("ghost"))
+	l, lost := &s.ledger, exemption{s.fifo.lost, "C's rules lose a message of the service"}
+	s.applies(checkRecovery, lost, s.excusedAny("ghost", "liveness"))
 	if s.plan.State == stateLeases {
-		s.applies(checkLocks)
+		s.applies(checkLocks, lost)
 	} else {
-		s.applies(checkWrites, exemption{l.diverges, "histories may diverge, so a write need only be set aside"})
+		s.applies(checkWrites, lost, exemption{l.diverges, "histories may diverge, so a write need only be set aside"})
 	}
 	if s.plan.KV {
-		s.applies(checkLinearizable, exemption{s.kv.ended && l.diverges, "stops early: histories may diverge"},
+		s.applies(checkLinearizable, lost, exemption{s.kv.ended && l.diverges, "stops early: histories may diverge"},
 			exemption{s.kv.ended && l.warned, "stops early: the service warns of a loss"}, exemption{s.kv.ended, "stops early: all copies of a write are destroyed"})
 	}
 	if slices.ContainsFunc(s.Plan.Story, func(f Fault) bool { return strings.HasPrefix(f.Kind, "expect") }) {
-		s.applies(checkExpectations)
+		s.applies(checkExpectations, lost)
 	}
 }
 
@@ -176,9 +178,13 @@ func (s *services) awaitService() bool {
 			active = s.world.Now()
 		}
 	}
-	if ghosts := s.ghosts(); len(s.violations) == 0 && len(ghosts) > 0 {
+	switch ghosts := s.ghosts(); {
+	case len(s.violations) > 0 || s.stormed:
+	case slices.ContainsFunc(s.loaded(), func(n *serviceNode) bool { return n.up() && len(n.ringNodes) != s.files.listed() }):
+		s.violate("liveness", "no common ring after %v without a fault: %s", recoveryBound, s.states())
+	case len(ghosts) > 0:
 		s.blame(ghosts, "ghost", "the group keeps exited processes of nodes %v: %s", ghosts, s.describe())
-	} else if len(s.violations) == 0 && !s.stormed {
+	default:
 		s.violate("recovery", "not all nodes serve after %v without a fault: %s", recoveryBound, s.describe())
 	}
 	return false

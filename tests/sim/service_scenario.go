@@ -24,7 +24,7 @@ func (d *draw) stagedFaults() {
 		write func()
 		suits bool
 	}{
-		{d.sickMinority, p.Nodes >= 3 && p.Votes == nil && !p.shrinking()},
+		{d.sickMinority, p.Nodes >= 3 && p.Votes == nil && !p.shrinking() && p.CRules == nil}, // beside a C daemon, a service waits for all disks
 		{d.failedNode, redundant || p.Service.Arbiter > 0},
 		{d.majorityRestart, durable && plain && !p.WaitForAll},
 		{d.shrinking, !leases && plain && p.Nodes == 3 && d.has("majority")},
