@@ -372,7 +372,7 @@ func (c *quorumChecker) quorum(v *voter, i int) {
 func (c *quorumChecker) granted(v *voter, p *pool, have int, events []string) {
 	n := c.rules.Nodes
 	if (c.rules.WaitForAll || c.rules.TwoNode) && !c.rules.Removed && !p.all {
-		c.fail(WaitForAll, events, "quorate, but neither has this node seen all %d since it last was not, nor is anybody here quorate", n)
+		c.about(v.t.Node).fail(WaitForAll, events, "quorate, but neither has this node seen all %d since it last was not, nor is anybody here quorate", n)
 		return
 	}
 	expected := c.rules.least()

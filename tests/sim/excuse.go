@@ -25,7 +25,7 @@ func (c *Cluster) causedByC(property string, nodes []uint32) bool {
 		return (property == "storm" || property == "liveness") && len(c.Plan.CRules) >= 2
 	}
 	// last_man_standing counts members that have not reported their votes, and the others adopt the result.
-	breaks := brokenByC[property] || property == "votes" && c.Plan.LastManStandingMs > 0
+	breaks := brokenByC[property] || (property == "votes" || property == "wait-for-all") && c.Plan.LastManStandingMs > 0
 	return breaks && slices.ContainsFunc(nodes, func(id uint32) bool { return slices.Contains(c.Plan.CRules, int(id)) })
 }
 

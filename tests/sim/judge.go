@@ -131,7 +131,7 @@ func (c *Cluster) judgeLives() {
 			c.blame(v.Nodes, string(v.Property), "rings: %v", v)
 		}
 	}
-	excusedQuorum := c.excusedAny("votes", "stale-quorum")
+	excusedQuorum := c.excusedAny("votes", "wait-for-all", "stale-quorum")
 	c.applies(checkQuorum, changed, excusedQuorum)
 	c.applies(checkSplitBrain, changed, excusedQuorum, stopped, exemption{
 		rules.TwoNode || rules.AutoTieBreaker || rules.LastManStanding > 0 || rules.Expected > 0, "an option of votequorum permits it",
