@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/constant"
-	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
@@ -36,7 +35,7 @@ func Read(path string) (table []Constant, err error) {
 	if err != nil {
 		return nil, err
 	}
-	pkg, err := (&types.Config{Importer: importer.ForCompiler(fset, "source", nil)}).Check("tuning", fset, []*ast.File{file}, nil)
+	pkg, err := (&types.Config{Importer: timePackage{}}).Check("tuning", fset, []*ast.File{file}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -56,4 +55,19 @@ func Read(path string) (table []Constant, err error) {
 		}
 	}
 	return table, nil
+}
+
+// timePackage imports what the table needs of package time, which works without the sources of the standard library.
+type timePackage struct{}
+
+func (timePackage) Import(path string) (*types.Package, error) {
+	const source = `package time
+type Duration int64
+const Microsecond, Millisecond, Second, Minute Duration = 1e3, 1e6, 1e9, 60e9`
+	fset := token.NewFileSet()
+	file, err := parser.ParseFile(fset, "", source, 0)
+	if err != nil {
+		return nil, err
+	}
+	return new(types.Config).Check(path, fset, []*ast.File{file}, nil)
 }
