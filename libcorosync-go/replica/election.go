@@ -164,7 +164,7 @@ func (e *election) assess(p *plan, ambiguous, disputed bool) {
 		}
 		if !e.covers(s, p.best) {
 			p.missing, incomplete = union(p.missing, e.absentCopies()), incomplete || e.known.Durable
-			p.outcome.Unverified = p.outcome.Unverified || s.Majority && s.ID == e.known.Last.ID
+			p.outcome.Unverified = p.outcome.Unverified || s.Majority && (s.ID == e.known.Last.ID || e.damageHides(s))
 		}
 	}
 	if last := e.known.Last; p.best.copy.number < last.Number && !e.covers(last, p.best) {
@@ -184,6 +184,12 @@ func (e *election) assess(p *plan, ambiguous, disputed bool) {
 	case e.destroyed():
 		p.cause = NoIntactCopy
 	}
+}
+
+// damageHides reports whether an attempt may have been established, and have committed changes, without a trace on a damaged disk.
+func (e *election) damageHides(s Session) bool {
+	damaged := func(r *report) bool { return r.is(flagDamaged) && slices.Contains(s.Voters, r.member.Node) }
+	return e.any(damaged) && e.all(has(flagIncumbents)) // earlier releases lack this rule
 }
 
 // mayHaveBegunElsewhere reports members without a history that need not share a node with those of a first session.
