@@ -3,6 +3,7 @@ package srp
 import (
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
@@ -36,7 +37,12 @@ func (m *Machine) sendInstalled() {
 func (m *Machine) receiveInstalled(from totem.NodeID, trailer []byte, foreign bool) bool {
 	ring, ok := wire.ParseInstalled(trailer, foreign)
 	if ok && m.cfg.Adapt && m.members.state == Recovery && ring == m.members.ring && m.members.newMemb.has(from) {
-		m.recovery.memberInstalled()
+		// The second announcement follows within a hop. Otherwise the first may be from a sick node, and have reached only this one.
+		if m.recovery.memberInstalled(); m.recovery.installedBy == 1 {
+			m.timers.advance(timerRetransmit, m.now.Add(tuning.QueueDelay))
+		} else if m.recovery.installedBy == 2 {
+			m.startRetransmit()
+		}
 	}
 	return ok
 }
