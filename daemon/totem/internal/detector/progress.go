@@ -342,6 +342,7 @@ func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.
 func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *wire.Health) {
 	p := &d.progress
 	d.terms.replying = with(d.terms.replying, from)
+	d.Suspicion.heard(now, from, nil, false) // a member that does not apply silence_timeout yet sends no heartbeats
 	d.checkRestart(from, now.Add(-h.Uptime))
 	d.followExclusion(now, from, member, h.Flags.Has(wire.HealthExcluded))
 	if member && (h.Stall > 0 || len(h.Quarantined) > 0) {
