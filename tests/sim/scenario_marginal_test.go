@@ -35,7 +35,7 @@ func TestProbesDoNotFillANarrowLink(t *testing.T) {
 	t.Parallel()
 	for nodes := 4; nodes <= 7; nodes++ {
 		narrow := fault.Fault{Kind: fault.Narrow, Node: 1 + nodes%2, BitsPerSecond: 256_000, Delay: time.Second}
-		masked(t, 2*time.Minute, fiveMinutes(2, nodes, 200, narrow))
+		masked(t, 2*time.Minute, fiveMinutes(3, nodes, 200, narrow))
 	}
 }
 

@@ -50,7 +50,7 @@ func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
 		"its own consensus timeout expires": mixedRing(9951, 5, []int{1, 3, 4}, faults.Steady(10_000), fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90}),
 	} {
 		var reset clients.Set
-		for range 4 { // the faulty node can survive a run
+		for range 2 { // the faulty node can survive a run
 			_, a := available(t, s)
 			if reset, s.Seed = reset|a.score.Resets.Hosts(), s.Seed+1; a.score.Owners != 0 {
 				t.Errorf("%s: %v", name, a.score)

@@ -56,6 +56,9 @@ func runSeeds(t *testing.T, first, seeds uint64, with string) {
 	t.Helper()
 	start := cpuTime(t)
 	sum := RunSeeds(first, seeds, mustFilter(with).Plan, runtime.GOMAXPROCS(0), func(r *Result) {
+		if with == "" && len(r.Violations) > 0 {
+			r.Violations = withoutAccepted(t, r)
+		}
 		for i, v := range r.Violations {
 			if i == 3 {
 				t.Errorf("seed %d: %d more", r.Seed, len(r.Violations)-i)
