@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -42,6 +43,9 @@ func (b *budget) left() int {
 	return max(b.limit, b.least) - b.sent
 }
 
+// frames returns how many of a size a visit may send.
+func (b budget) frames(size int) int { return max(cmp.Or(b.limit, math.MaxInt)/max(size, 1), 1) }
+
 // spent is true if the rest is not worth a frame.
 func (b *budget) spent() bool { return b.left() < usualFrame }
 
@@ -61,14 +65,15 @@ func (b *budget) visit(c *Config, rotation time.Duration, estimate *pathmon.Rota
 		delay := max(rotation, b.rotation)
 		b.measureNoise(delay)
 		burst := max(b.sentBefore, others) // all senders judge the same one, and so get equal shares
-		carries := func(slack time.Duration, least int) int {
-			return max(int(float64(burst)*min(float64(max(estimate.Target(slack), 2*b.noise))/float64(delay), 2)), least)
+		carries := func(target, delay time.Duration) int {
+			return int(float64(burst) * min(float64(target)/float64(delay), 2))
 		}
 		// The larger a burst, the less delay it may cause. Those of upstream's windows are the yardstick.
 		frames := min(startVisit, max(startWindow/(senders+1), 1))
-		carried := min(carries(tuning.QueueTarget, tuning.LeastBurst), carries(tuning.Granularity, frames*c.NetMTU))
-		if quick {
-			carried = min(carried, carries(tuning.QuickSlack, max(frames*usualFrame, c.NetMTU)))
+		carried := min(carries(max(estimate.Target(tuning.QueueTarget), 2*b.noise), delay),
+			max(carries(max(estimate.Target(tuning.Granularity), 2*b.noise), delay), frames*c.NetMTU))
+		if quick { // its messages suffer the mean delay, whatever the cause
+			carried = min(carried, max(carries(estimate.Target(tuning.QuickSlack), max(delay, estimate.Smoothed)), frames*usualFrame, c.NetMTU))
 		}
 		b.judge(burst, max(carried, tuning.LeastBurst))
 	}

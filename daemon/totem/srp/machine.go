@@ -253,7 +253,7 @@ func (m *Machine) Stats(now clock.Instant) Stats {
 // Worthwhile returns how many queued messages are enough for the next visit of the token: it need not wait for more.
 func (m *Machine) Worthwhile() int {
 	visit, _ := m.flow.windows(&m.cfg)
-	return int(min(visit, startVisit))
+	return min(int(visit), startVisit, m.flow.window.budget.frames(m.cfg.NetMTU))
 }
 
 // ClearStats sets all counters to zero.

@@ -2,6 +2,7 @@ package srp
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -168,6 +169,17 @@ func TestPace(t *testing.T) {
 		clear(r.sent)
 		r.rotate(1000)
 		if float64(r.sent[1]) < 0.8*float64(r.sent[0]) {
+			t.Errorf("shares %v", r.sent)
+		}
+	})
+	t.Run("equal shares of a receiver that holds little", func(t *testing.T) {
+		r := newWireRing(100*time.Microsecond, time.Microsecond, many, 0, 0, 0, 0, 0, 0, 0)
+		r.room = 300
+		r.rate()
+		r.backlog = slices.Repeat([]uint32{many}, len(r.backlog))
+		r.rotate(200)
+		clear(r.sent)
+		if r.rotate(200); float64(slices.Min(r.sent)) < 0.7*float64(slices.Max(r.sent)) {
 			t.Errorf("shares %v", r.sent)
 		}
 	})
