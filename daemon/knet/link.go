@@ -199,8 +199,8 @@ func (h *Handle) changed(n *host) {
 	case len(use) == 0:
 		h.log.Warningf("host: host: %d has no active links", n.ID)
 		n.rx.Clear(0)
-		n.zstd = false // another daemon may come in its place
-		h.lostNeighbour(n)
+		n.zstd = false              // another daemon may come in its place
+		h.wakeAt(h.env.Turns.Now()) // for the search for a relay
 	case h.set.Policy == Passive:
 		h.log.Infof("host: host: %d (passive) best link: %d (pri: %d)", n.ID, use[0].local.id, use[0].local.set.Priority)
 	default:

@@ -59,17 +59,6 @@ func (n *host) direct(now clock.Instant) relay.Direct {
 	return state
 }
 
-// roundTrip returns that of the slowest working link, or the last known one if none works.
-func (n *host) roundTrip() (longest time.Duration) {
-	reachable := n.reachable()
-	for _, l := range n.links {
-		if l != nil && l.live.Up() == reachable {
-			longest = max(longest, l.live.RoundTrip())
-		}
-	}
-	return longest
-}
-
 // checkRoutes queues the probes that are due, and returns when it has to run again.
 func (h *Handle) checkRoutes(now clock.Instant) clock.Instant {
 	var searches relay.Searches
@@ -96,24 +85,9 @@ func (h *Handle) checkRoutes(now clock.Instant) clock.Instant {
 	return next
 }
 
-// lostNeighbour starts the search for a relay to a host without links, and for those that it has relayed to.
-func (h *Handle) lostNeighbour(n *host) {
-	now := h.env.Turns.Now()
-	for _, other := range h.hosts {
-		other.route.Distrust(now, uint16(n.ID))
-	}
-	if h.relay.enabled {
-		h.wakeAt(now)
-	}
-}
-
 // updateRoute brings the route to a host up to date. replied, if not 0, is a relay through which the host has just replied.
 func (h *Handle) updateRoute(n *host, now clock.Instant, replied NodeID) {
 	before, direct := n.via(), n.direct(now)
-	if via := h.byID[before]; via != nil {
-		// The second hop cannot be measured from here. It is taken to be like the first, or like the direct path.
-		n.route.SetRoundTrip(via.roundTrip() + max(via.roundTrip(), n.roundTrip()))
-	}
 	if !h.relay.enabled {
 		n.route = relay.Route{}
 	} else if n.route.Update(now, direct); replied != 0 {

@@ -33,7 +33,7 @@ var failureMutants = []codeMutant{
 	{name: "an excluded node is not refused", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
 		{"on totem.RingID) bool {\n", "on totem.RingID) bool {\n	if MUTANT {\n		return false\n	}\n"}}},
 	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{
-		{"		slices.Contains(d.quarantine.held, id) ||", "		!MUTANT && slices.Contains(d.quarantine.held, id) ||"}}},
+		{"	return slices.Contains(d.quarantine.held, id) ||", "	return !MUTANT && slices.Contains(d.quarantine.held, id) ||"}}},
 	{name: "hold-down ends before the matrix converges", file: fileHoldDown, in: "totem/internal/detector", by: "TestHoldDown", edits: []edit{
 		{"	if now.Sub(d.quarantine.since) >=", "	if MUTANT || now.Sub(d.quarantine.since) >="}}},
 	{name: "an acknowledgement does not end the hold-down", file: fileGather, by: "TestSendOnlyCNode", edits: []edit{
@@ -92,7 +92,7 @@ var failureMutants = []codeMutant{
 		{"	m.completeRecovery()\n", "	if !MUTANT {\n		m.completeRecovery()\n	}\n"}}},
 	{name: "large frames are retransmitted whole", file: "totem/srp/slices.go", by: "TestLossOfFragmentsIsMasked", edits: []edit{
 		{"{ return c.NetMTU > usualFrame", "{ return !MUTANT && c.NetMTU > usualFrame"}}},
-	{name: "the estimate of a rotation never expires", file: "internal/pathmon/rotation.go", by: "TestRoundTripRises", edits: []edit{
+	{name: "the estimate of a rotation never expires", file: "internal/pathmon/rotation.go", in: "internal/pathmon", by: "TestRotationExpires", edits: []edit{
 		{"	if r.unloaded &&", "	if !MUTANT && r.unloaded &&"}}},
 
 	{name: "multicasts are not relayed", file: fileRelay, in: "knet", by: "TestRelay", edits: []edit{

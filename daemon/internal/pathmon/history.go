@@ -26,9 +26,8 @@ type Window struct{ Sent, Arrived Bits }
 // History is the fate of the last probes on a path.
 type History struct {
 	Window
-	// Answered has the probes whose response arrived in time. Of those, Queued took tuning.QueueDelay longer than the fastest,
-	// and Stalled tuning.Outage longer.
-	Answered, Queued, Stalled Bits
+	// Answered has the probes whose response arrived in time. Of those, Queued took tuning.QueueDelay longer than the fastest.
+	Answered, Queued Bits
 	// Alive has the slots in which anything showed that the peer runs, and Late those in which a late response arrived.
 	Alive, Late Bits
 	// Small and Full are additional pairs of probes, which show a black hole for large packets.
@@ -37,7 +36,7 @@ type History struct {
 
 func (h History) each(f func(Bits) Bits) History {
 	for _, b := range [...]*Bits{
-		&h.Sent, &h.Arrived, &h.Answered, &h.Queued, &h.Stalled, &h.Alive, &h.Late, &h.Small.Sent, &h.Small.Arrived, &h.Full.Sent, &h.Full.Arrived,
+		&h.Sent, &h.Arrived, &h.Answered, &h.Queued, &h.Alive, &h.Late, &h.Small.Sent, &h.Small.Arrived, &h.Full.Sent, &h.Full.Arrived,
 	} {
 		*b = f(*b)
 	}

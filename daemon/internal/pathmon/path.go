@@ -61,9 +61,6 @@ func (p *Path) Responded(now, sent clock.Instant, timely Bits) bool {
 	if p.RTT.Latest > p.RTT.Min+tuning.QueueDelay {
 		p.Queued |= slot
 	}
-	if p.RTT.Latest > p.RTT.Min+tuning.Outage {
-		p.Stalled |= slot
-	}
 	return true
 }
 

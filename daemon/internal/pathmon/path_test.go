@@ -82,9 +82,22 @@ func TestResponsesAreClassified(t *testing.T) {
 		p.Responded(sent.Add(took), sent, Latest(4))
 		p.Responded(sent.Add(time.Minute), sent, Latest(4)) // a duplicate
 	}
-	want := History{Window: Window{0b11111, 0b11110}, Answered: 0b1110, Queued: 0b110, Stalled: 0b10, Alive: 1, Late: 1}
+	want := History{Window: Window{0b11111, 0b11110}, Answered: 0b1110, Queued: 0b110, Alive: 1, Late: 1}
 	if p.History != want || p.RTT.Latest != 600*ms {
 		t.Errorf("got %+v, %+v", p.History, p.RTT)
+	}
+}
+
+func TestRotationExpires(t *testing.T) {
+	for unloaded, want := range map[bool]time.Duration{true: 100 * ms, false: ms} {
+		var r Rotation
+		r.Visited(start, start.Add(ms), true)
+		for now := start; now < start.Add(2*time.Second); now = now.Add(100 * ms) {
+			r.Visited(now, now.Add(100*ms), unloaded)
+		}
+		if r.Min != want || r.Smoothed > 2*r.Target(ms) {
+			t.Errorf("unloaded %t: %+v", unloaded, r)
+		}
 	}
 }
 

@@ -67,7 +67,7 @@ func (s *script) Outputs() []srp.Output     { return s.outputs }
 func (s *script) ClearOutputs()             { s.outputs = s.outputs[:0] }
 func (s *script) State() srp.State          { return s.state }
 func (s *script) Ring() totem.RingID        { return s.ring }
-func (s *script) Members() []totem.NodeID   { return []totem.NodeID{1} }
+func (s *script) Members() []totem.NodeID   { return []totem.NodeID{1, 2} }
 func (s *script) TokenHeld() bool           { return s.held }
 func (s *script) WaitingTransAck() bool     { return false }
 func (s *script) Safe() seq.Num             { return s.safe }

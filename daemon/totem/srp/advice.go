@@ -9,14 +9,6 @@ import (
 
 // This file has the changes to the membership's proposal that follow from observations of nodes, and not from their lists.
 
-// health is the failure detector's ranking of the nodes.
-type health interface {
-	// Healthier reports whether node a responds, and clearly better than b.
-	Healthier(a, b totem.NodeID) bool
-	// Culprit reports whether a quorum finds that a node responds poorly.
-	Culprit(id totem.NodeID) bool
-}
-
 // consider proposes a node for the next ring.
 func (s *membership) consider(id totem.NodeID) { s.proc.add(id) }
 
@@ -57,9 +49,9 @@ func (s *membership) recall(now clock.Instant, ids []totem.NodeID) bool {
 // failAccuser declares the sender of a proposal failed, and returns true, if it accuses a node that responds better. One of
 // the two has to go. A node that returns from an outage accuses all those whose JOINs it has missed. As with any eviction,
 // a majority must remain.
-func (s *membership) failAccuser(p *proposal, h health, majority func([]totem.NodeID) bool) bool {
-	healthier := func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) && h.Healthier(id, p.from) }
-	if !s.memb.has(p.from) || !slices.ContainsFunc(p.failed, healthier) {
+func (s *membership) failAccuser(p *proposal, healthier func(a, b totem.NodeID) bool, majority func([]totem.NodeID) bool) bool {
+	better := func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) && healthier(id, p.from) }
+	if !s.memb.has(p.from) || !slices.ContainsFunc(p.failed, better) {
 		return false
 	}
 	var rest nodeSet
@@ -68,21 +60,4 @@ func (s *membership) failAccuser(p *proposal, h health, majority func([]totem.No
 	}
 	s.fail(p.from)
 	return true
-}
-
-// excuseHealthy is called when consensus expires. A healthy node does not agree while it waits in COMMIT for a token that a
-// culprit has lost. Then the culprit fails in its place.
-func (s *membership) excuseHealthy(h health) {
-	candidates := s.candidates()
-	for _, culprit := range candidates {
-		if !h.Culprit(culprit) {
-			continue
-		}
-		for _, id := range candidates {
-			if !s.consensus.has(id) && !h.Culprit(id) && h.Healthier(id, culprit) {
-				s.consensus.add(id)
-				s.failed.add(culprit)
-			}
-		}
-	}
 }

@@ -219,7 +219,7 @@ func (m *Machine) adopt(p *proposal) bool {
 	if p.failed.has(m.id) && m.yieldsTo(p.from) {
 		return m.members.withdraw(m.id)
 	}
-	if m.members.failAccuser(p, &m.detector, m.majority) {
+	if m.members.failAccuser(p, m.detector.Healthier, m.majority) {
 		return true
 	}
 	for _, id := range p.proc {
@@ -235,10 +235,6 @@ func (m *Machine) adopt(p *proposal) bool {
 
 // formRing creates the commit token if there is consensus and this node is the lowest of the new ring.
 func (m *Machine) formRing() {
-	// The commit token would be lost on the broken path, and the JOINs that fill the matrix would stop.
-	if m.detector.CliquePending(m.lastRing()) {
-		return
-	}
 	if ring, members := m.members.conclude(m.id); members != nil {
 		m.log.Debugf("Creating commit token because I am the rep.")
 		ring.Seq = m.cfg.distinctRingSeq(ring.Seq, members, m.members.memb, m.besideC())
@@ -264,7 +260,6 @@ func (m *Machine) consensusExpired() {
 		m.startToken()
 		return
 	}
-	m.members.excuseHealthy(&m.detector)
 	if slices.ContainsFunc(m.members.candidates(), func(id totem.NodeID) bool { return !m.members.consensus.has(id) && m.yieldsTo(id) }) {
 		m.members.withdraw(m.id)
 	}

@@ -100,23 +100,16 @@ func TestMembershipFormsARingAloneAfterFailingToReceive(t *testing.T) {
 // poorNode is the health of a cluster in which one node responds poorly.
 type poorNode totem.NodeID
 
-func (p poorNode) Culprit(id totem.NodeID) bool     { return id == totem.NodeID(p) }
-func (p poorNode) Healthier(a, b totem.NodeID) bool { return !p.Culprit(a) && p.Culprit(b) }
+func (p poorNode) Healthier(a, b totem.NodeID) bool { return a != b && b == totem.NodeID(p) }
 
 func TestMembershipPrefersHealthyNodes(t *testing.T) {
 	s := gatheringOf(1, 2, 3)
 	anyTwo := func(ids []totem.NodeID) bool { return len(ids) >= 2 }
 	withThird := func(ids []totem.NodeID) bool { return nodeSet(ids).has(3) }
-	expect(t, "healthy accuser", s.failAccuser(&proposal{from: 2, failed: nodeSet{3}}, poorNode(3), anyTwo), false)
-	expect(t, "accuser with most votes", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3), withThird), false)
-	expect(t, "poor accuser", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3), anyTwo), true)
+	expect(t, "healthy accuser", s.failAccuser(&proposal{from: 2, failed: nodeSet{3}}, poorNode(3).Healthier, anyTwo), false)
+	expect(t, "accuser with most votes", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3).Healthier, withThird), false)
+	expect(t, "poor accuser", s.failAccuser(&proposal{from: 3, failed: nodeSet{2}}, poorNode(3).Healthier, anyTwo), true)
 	expectList(t, "failed after the accusations", s.failed, 3)
-
-	s = gatheringOf(1, 2, 3)
-	s.countAgreement(&proposal{from: 3, proc: s.proc}, false)
-	s.excuseHealthy(poorNode(3))
-	s.failDissenters()
-	expectList(t, "failed after the timeout", s.failed, 3)
 }
 
 func TestMembershipRecallsAndWithdrawsOnce(t *testing.T) {

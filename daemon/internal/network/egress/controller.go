@@ -138,8 +138,6 @@ func (c *Controller) updateRate(now clock.Instant, b *burst, lost bool) {
 		c.rate.lost(now, b.bytes)
 	case b.step == step:
 		c.rate.arrived(now, b.bytes)
-	case !lost:
-		c.rate.arrivedLate(now, b.step, b.bytes)
 	}
 	c.pacer.rate = c.rate.rate()
 	switch {

@@ -25,7 +25,7 @@ type rateControl struct {
 	run       int // lost bursts at this step since one of their size was delivered
 	delivered int // bursts at this step, up to tuning.RateProof
 
-	lostBytes [len(rates)]int // by step: the mean burst size of the latest run
+	lostBytes int // the mean size of these
 
 	noise     int           // threshold that random loss calls for
 	noiseAt   clock.Instant // when random loss was last seen
@@ -52,7 +52,7 @@ func (r *rateControl) lost(now clock.Instant, bytes int) {
 		r.noise, r.exhausted = 0, false
 	}
 	r.run++
-	r.lostBytes[r.step] += (bytes - r.lostBytes[r.step]) / r.run
+	r.lostBytes += (bytes - r.lostBytes) / r.run
 	switch {
 	case r.run < r.threshold():
 	case r.step == len(rates)-1:
@@ -70,7 +70,7 @@ func (r *rateControl) lost(now clock.Instant, bytes int) {
 
 // arrived takes a delivered burst that was sent at the current rate.
 func (r *rateControl) arrived(now clock.Instant, bytes int) {
-	if r.run > 0 && r.refutes(r.step, bytes) {
+	if r.run > 0 && bytes+bytes/32 >= r.lostBytes {
 		needed := min(2*r.run+1, tuning.LongestRun)
 		r.run, r.exhausted = 0, false
 		if 3*needed >= r.noise {
@@ -93,14 +93,6 @@ func (r *rateControl) arrived(now clock.Instant, bytes int) {
 	}
 }
 
-// arrivedLate takes a delivered burst that was sent at another step. Acknowledgements are cumulative, so under heavy random
-// loss they lag behind the requests for retransmission, and a run may turn out to have been none.
-func (r *rateControl) arrivedLate(now clock.Instant, step, bytes int) {
-	if step < r.step && r.refutes(step, bytes) {
-		r.restart(now, 2*r.threshold())
-	}
-}
-
 // refuted takes evidence that the current run of lost bursts is random.
 func (r *rateControl) refuted(now clock.Instant) {
 	r.run, r.noise, r.noiseAt = 0, min(r.threshold()+tuning.StandingBursts, tuning.LongestRun), now
@@ -113,9 +105,6 @@ func (r *rateControl) receiverLeft() {
 		r.restart(r.noiseAt, r.noise)
 	}
 }
-
-// refutes reports whether a delivered burst is about as large as those lost at its step, or larger.
-func (r *rateControl) refutes(step, bytes int) bool { return bytes+bytes/32 >= r.lostBytes[step] }
 
 func (r *rateControl) move(steps int) {
 	r.step += steps

@@ -29,24 +29,19 @@ func TestRateSettlesAndProbesRarely(t *testing.T) {
 }
 
 func TestRateDiscountsRunsOfChance(t *testing.T) {
-	for name, refute := range map[string]func(*rateControl){
-		"a run ends by itself":   func(r *rateControl) { r.arrived(epoch, large) },
-		"a faster burst arrived": func(r *rateControl) { r.arrivedLate(epoch, 0, large) },
-	} {
-		var r rateControl
-		for range tuning.StandingBursts + 2 {
-			r.lost(epoch, large)
-		}
-		refute(&r)
-		for range tuning.StandingBursts {
-			r.lost(epoch, large)
-		}
-		if r.rate() != 0 {
-			t.Errorf("%s: still paced", name)
-		}
-		if r.lost(epoch.Add(2*2*tuning.LongestHoldDown), large); r.rate() == 0 {
-			t.Errorf("%s: the raised threshold does not expire", name)
-		}
+	var r rateControl
+	for range tuning.StandingBursts + 2 {
+		r.lost(epoch, large)
+	}
+	r.arrived(epoch, large)
+	for range tuning.StandingBursts {
+		r.lost(epoch, large)
+	}
+	if r.rate() != 0 {
+		t.Error("still paced")
+	}
+	if r.lost(epoch.Add(4*tuning.LongestHoldDown), large); r.rate() == 0 {
+		t.Error("the raised threshold does not expire")
 	}
 }
 

@@ -31,12 +31,7 @@ type Route struct {
 	restored clock.Instant `handover:"restored"` // since when the direct path has not failed; 0 while it has
 	returned clock.Instant `handover:"returned"` // when traffic last returned to it
 	hold     time.Duration `handover:"hold"`
-
-	roundTrip time.Duration `handover:"-"`
 }
-
-// SetRoundTrip extends the timeouts by the round trip through the relay in use.
-func (r *Route) SetRoundTrip(d time.Duration) { r.roundTrip = d }
 
 // Via returns the relay in use, or 0.
 func (r *Route) Via() uint16 { return r.via }
@@ -48,12 +43,12 @@ func (r *Route) Update(now clock.Instant, direct Direct) {
 	} else if r.restored == 0 {
 		r.restored = now
 	}
-	stale := now.Sub(r.replied) >= staleAfter()+r.roundTrip
+	stale := now.Sub(r.replied) >= staleAfter()
 	switch {
 	case r.via == 0:
 	case direct == Working && (stale || now.Sub(r.restored) >= r.hold):
 		r.via, r.returned = 0, now
-	case now.Sub(r.replied) >= tuning.RelayTimeout+r.roundTrip:
+	case now.Sub(r.replied) >= tuning.RelayTimeout:
 		r.via = 0
 	}
 	if direct != Failed || r.via != 0 && !stale {
@@ -72,13 +67,6 @@ func (r *Route) Reply(now clock.Instant, via uint16) {
 		r.hold = pathmon.HoldDown().After(r.hold, now.Sub(r.returned))
 	}
 	r.via, r.replied, r.search = via, now, 0
-}
-
-// Distrust reports that a node is unreachable. If it is the relay, the search need not wait for a timeout.
-func (r *Route) Distrust(now clock.Instant, node uint16) {
-	if node == r.via {
-		r.replied = min(r.replied, now.Add(-staleAfter()-r.roundTrip))
-	}
 }
 
 // Searches counts the searches of a node, which share its budget of probes.

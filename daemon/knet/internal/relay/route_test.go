@@ -64,7 +64,7 @@ func TestOnlyASearchAcceptsARelay(t *testing.T) {
 	if p.Reply(p.now, 8); p.Via() != 7 {
 		t.Error("a working relay was exchanged")
 	}
-	p.Distrust(p.now, 7)
+	p.now = p.now.Add(staleAfter())
 	p.Update(p.now, Failed)
 	if p.Reply(p.now, 8); p.Via() != 8 {
 		t.Error("an unreachable relay was kept")

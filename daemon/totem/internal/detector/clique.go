@@ -32,8 +32,7 @@ func (d *Detector) cliqueDelay() time.Duration {
 // member, and a broken ring only after the timeouts.
 func (d *Detector) Update(now clock.Instant, ring Ring) {
 	a := d.matrix.Apart(now, ring.ID, ring.Members)
-	if needless(&a, ring.Failed) || d.harmsMajority(&a, ring) ||
-		slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return d.excludesHealthier(&a, p[0]) || d.excludesHealthier(&a, p[1]) }) {
+	if d.harmsMajority(&a, ring) {
 		a = earshot.Apart{}
 	}
 	if !slices.Equal(a.Shut, d.proposed) {
@@ -45,13 +44,6 @@ func (d *Detector) Update(now clock.Instant, ring Ring) {
 	if len(a.Shut) == 0 || now.Sub(d.proposedAt) >= d.cliqueDelay() && !slices.ContainsFunc(a.Shut, protected) {
 		d.verdict = a
 	}
-}
-
-// needless reports whether a clique would exclude a node although each broken path already ends at a failed one.
-func needless(a *earshot.Apart, failed []totem.NodeID) bool {
-	candidate := func(id totem.NodeID) bool { return !slices.Contains(failed, id) }
-	return slices.ContainsFunc(a.Shut, candidate) &&
-		!slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return candidate(p[0]) && candidate(p[1]) })
 }
 
 // harmsMajority reports whether a clique would split a majority that has lost its ring, either for the sake of an outsider, or
@@ -67,19 +59,8 @@ func (d *Detector) harmsMajority(a *earshot.Apart, ring Ring) bool {
 		!slices.ContainsFunc(a.Pairs, func(p [2]totem.NodeID) bool { return member(p[0]) && member(p[1]) })
 }
 
-// excludesHealthier reports whether a clique would cost a healthy node its membership because of a culprit. The links of a
-// lossy node fail at random, which looks like a partial partition for a moment.
-func (d *Detector) excludesHealthier(a *earshot.Apart, culprit totem.NodeID) bool {
-	return d.Culprit(culprit) && slices.ContainsFunc(a.Shut, func(id totem.NodeID) bool { return !d.Culprit(id) && d.Healthier(id, culprit) })
-}
-
 // Clique returns the result of Update. It excludes nobody unless there is a partial partition.
 func (d *Detector) Clique() *earshot.Apart { return &d.verdict }
-
-// CliquePending reports whether the matrix excludes a member that the timeouts still protect.
-func (d *Detector) CliquePending(ring Ring) bool {
-	return slices.ContainsFunc(d.proposed, ring.protects)
-}
 
 // Alive reports whether any node has just received from another.
 func (d *Detector) Alive(now clock.Instant, id totem.NodeID) bool { return d.matrix.Calls(now, id) }

@@ -156,7 +156,7 @@ func (d *Detector) Installed(now clock.Instant, members, failed []totem.NodeID) 
 	for _, p := range d.progress.paths.all {
 		p.unheard = nil
 	}
-	d.countEvictions(now, members, failed)
+	d.countEvictions(now, members)
 	d.quarantine.installed(now, members, failed)
 	d.Suspicion.installed()
 }

@@ -85,7 +85,7 @@ func (t *paths) begin(m *pathmon.Monitor, nodes []totem.NodeID) {
 		}
 		p.watched = p.watched<<1 | 1
 		p.update(m)
-		p.missed = (p.Sent&^p.Answered | p.Stalled) &^ pathmon.Latest(m.Timeout)
+		p.missed = p.Sent &^ p.Answered &^ pathmon.Latest(m.Timeout)
 		all[i] = p
 	}
 	if t.all = all; m.Round()%(pathmon.Slots/2) == 0 {
@@ -97,29 +97,17 @@ func (t *paths) begin(m *pathmon.Monitor, nodes []totem.NodeID) {
 // fault during another one, or during a backlog, would end in an eviction.
 func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
 	timeout := c.probes.Timeout
-	recent, tokenTimeout := pathmon.Latest(2*timeout), pathmon.Latest(max(int(c.Token/c.probes.Interval), timeout)+1)
-	var silent bool
-	var dead, poor []*path
-	for _, p := range t.all {
-		if slices.Contains(candidates, p.id) {
-			if p.Sent&^p.Alive&tokenTimeout == tokenTimeout {
-				dead = append(dead, p)
-			}
-			silent = silent || p.Answered&pathmon.Latest(timeout+1) == 0 && p.missed != 0
-			if slices.Contains(t.poor, p.id) {
-				poor = append(poor, p)
-			}
-		}
-	}
+	tokenTimeout := pathmon.Latest(max(int(c.Token/c.probes.Interval), timeout) + 1)
+	dead := slices.DeleteFunc(slices.Clone(t.all), func(p *path) bool {
+		return p.Sent&^p.Alive&tokenTimeout != tokenTimeout || !slices.Contains(candidates, p.id)
+	})
 	for _, p := range t.all {
 		prompt := p.missed == 0 && p.Queued.Count() < suspectMargin() && p.Sent.Span() >= min(3*timeout, pathmon.Slots)
-		working := p.missed&recent == 0 && p.Answered&pathmon.Latest(timeout+1) != 0 // thinning can leave no recent miss
-		worse := func(o *path) bool { return working && !slices.Contains(poor, p) || o.worseThan(p.misses(), 1) }
 		// To a node with heavy loss of its own, any peer can seem dead.
 		confirmed := func(o *path) bool {
-			return o != p && (slices.Contains(poor, o) || slices.Contains(p.report.Poor, o.id))
+			return o != p && (slices.Contains(t.poor, o.id) || slices.Contains(p.report.Poor, o.id))
 		}
-		if prompt || working && silent || slices.ContainsFunc(poor, worse) || slices.ContainsFunc(dead, confirmed) {
+		if prompt || slices.ContainsFunc(dead, confirmed) {
 			p.excusedAt = p.repliedAt
 		}
 	}

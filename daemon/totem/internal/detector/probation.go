@@ -31,10 +31,8 @@ type record struct {
 	failingSince clock.Instant `handover:"failingSince,optional"`
 	failingUntil clock.Instant `handover:"failingUntil,optional"`
 	evicted      bool          `handover:"evicted,optional"` // and has not returned
-	// attempts counts the merges with the node that have failed since it was last a member, and served the probations
-	// that it has completed since then.
-	attempts int `handover:"attempts"`
-	served   int `handover:"-"`
+	// served is set if the node has completed a probation since it was last a member.
+	served bool `handover:"-"`
 
 	// probation is the length of the last one. It ends at until, which is 0 afterwards.
 	probation time.Duration `handover:"probation"`
@@ -44,8 +42,9 @@ type record struct {
 	evidence string `handover:"-"`
 
 	// A rollback to release 0.4.0 requires these.
-	Debt   time.Duration `handover:"debt"`
-	Lasted time.Duration `handover:"lasted"`
+	Attempts int           `handover:"attempts"`
+	Debt     time.Duration `handover:"debt"`
+	Lasted   time.Duration `handover:"lasted"`
 }
 
 // blame is called throughout the stall that began at from.
@@ -65,15 +64,6 @@ func (r *record) countFailure(c *Config, now, from clock.Instant) {
 		r.failures++
 	}
 	r.failingUntil = now
-}
-
-// relapses counts the evictions before the current one. If probes do not show why its merges fail, it counts the probations.
-func (r *record) relapses() int {
-	evictions := r.evictions
-	if r.evicted {
-		evictions--
-	}
-	return max(evictions, r.served)
 }
 
 func (h *quarantine) find(id totem.NodeID) *record {
@@ -145,7 +135,11 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 	if !d.Replies(r.id) && slices.ContainsFunc(candidates, other) {
 		return
 	}
-	if earlier := r.relapses(); earlier < tuning.ToleratedFailures {
+	earlier := r.evictions
+	if r.evicted {
+		earlier--
+	}
+	if earlier < tuning.ToleratedFailures {
 		r.probation = min(tuning.ShortProbation, d.cfg.detection())
 	} else {
 		r.probation = pathmon.Backoff{First: d.cfg.detection(), Longest: d.cfg.longestProbation()}.Nth(earlier - tuning.ToleratedFailures)
@@ -170,10 +164,8 @@ func (d *Detector) Silenced(now clock.Instant, candidates, failed []totem.NodeID
 	}
 }
 
-// countEvictions follows a new ring. A sick node outside it can start merges that each fail too quickly to count as a stall.
-func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.NodeID) {
-	// A merge cannot succeed with a ring that has a quarantined node. Two such nodes would relapse in turn, for ever.
-	doomed := slices.ContainsFunc(failed, func(id totem.NodeID) bool { return d.Quarantined(now, id) })
+// countEvictions follows a new ring.
+func (d *Detector) countEvictions(now clock.Instant, members []totem.NodeID) {
 	for i := range d.quarantine.records {
 		r := &d.quarantine.records[i]
 		switch was, is := d.terms.of(r.id) != nil, slices.Contains(members, r.id); {
@@ -181,15 +173,11 @@ func (d *Detector) countEvictions(now clock.Instant, members, failed []totem.Nod
 			if r.evicted {
 				r.failingUntil = now
 			}
-			r.attempts, r.served, r.evicted = 0, 0, false
+			r.served, r.evicted = false, false
 		case was:
 			// It also leaves the ring of this node when this node is the one at fault.
 			if r.evicted = r.until != 0 || r.chargedAt > d.progress.since; r.evicted {
 				r.evictions++
-			}
-		case !doomed && slices.Contains(failed, r.id):
-			if r.attempts++; r.attempts > tuning.ToleratedFailures {
-				d.impose(now, r, members)
 			}
 		}
 	}
@@ -210,7 +198,7 @@ func (d *Detector) review(now clock.Instant) {
 			r.until = now.Add(r.probation)
 		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > tuning.ProbeTimeout: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")
-			r.served++
+			r.served = true
 		}
 	}
 	q.records = slices.DeleteFunc(q.records, func(r record) bool {
@@ -234,7 +222,7 @@ func (d *Detector) Readmit(id totem.NodeID, why string) {
 func (d *Detector) Needed(candidates []totem.NodeID) (nodes []totem.NodeID) {
 	var excluded []totem.NodeID
 	for _, r := range d.quarantine.records {
-		if r.until != 0 || r.served > 0 && slices.Contains(candidates, r.id) {
+		if r.until != 0 || r.served && slices.Contains(candidates, r.id) {
 			excluded = append(excluded, r.id)
 		}
 	}

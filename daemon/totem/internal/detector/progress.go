@@ -281,11 +281,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	for _, id := range candidates {
 		most = max(most, misses(id))
 	}
-	// A verdict that rests on reports holds until the stall ends, because pacing can hide a narrow link from the probes.
-	reported := d.allReply(candidates)
 	for _, id := range candidates {
-		earlier := d.quarantine.find(id)
-		if blamed := reported && earlier != nil && earlier.chargedAt > p.since; !blamed && !d.Culprit(id) || 2*misses(id) <= most {
+		if !d.Culprit(id) || 2*misses(id) <= most {
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)

@@ -78,11 +78,9 @@ func (d *Detector) Heartbeat(now clock.Instant, from totem.NodeID) {
 	}
 }
 
-// Barred reports whether a node must not start a membership change. The cause of a stall waits until delivery has resumed.
+// Barred reports whether a node must not start a membership change.
 func (d *Detector) Barred(now clock.Instant, id totem.NodeID) bool {
-	r := d.quarantine.find(id)
-	return r != nil && r.chargedAt > d.progress.since && now.Sub(r.chargedAt) < d.cfg.Consensus ||
-		slices.Contains(d.quarantine.held, id) || d.Quarantined(now, id)
+	return slices.Contains(d.quarantine.held, id) || d.Quarantined(now, id)
 }
 
 // Quarantined reports whether this node or another member has put a node on probation.
