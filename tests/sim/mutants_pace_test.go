@@ -1,10 +1,10 @@
 package sim
 
 const (
-	filePace  = "totem/srp/window.go"
+	filePace   = "totem/srp/window.go"
 	fileBudget = "totem/srp/budget.go"
-	fileFlow  = "totem/srp/flowcontrol.go"
-	fileFirst = "totem/srp/tokenfirst.go"
+	fileFlow   = "totem/srp/flowcontrol.go"
+	fileFirst  = "totem/srp/tokenfirst.go"
 )
 
 // windowMutants break the rules by which windows grow, and those of a token that goes ahead of the messages.
@@ -17,8 +17,6 @@ var windowMutants = []codeMutant{
 		{"	if carried >= burst {", "	if MUTANT || carried >= burst {"}}},
 	{name: "nobody waits for a few messages", file: fileBudget, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"		if quick {", "		if quick && !MUTANT {"}}},
-	{name: "who sends less than others stays behind", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	case w.saturated >", "	case !MUTANT && w.saturated >"}}},
 	{name: "windows grow beyond their setting", file: filePace, in: "totem/srp", by: "TestPace", edits: []edit{
 		{"	return min(visit, startVisit*", "	if MUTANT {\n		visit, rotation = MaxVisit, MaxWindow\n	}\n	return min(visit, startVisit*"}}},
 	{name: "windows do not grow", file: filePace, in: "totem/srp", by: "TestFarAway", edits: []edit{

@@ -10,7 +10,7 @@ var safeMutants = []codeMutant{
 		{"	if s.whole {\n", "	if MUTANT {\n		s.all = aru\n	}\n	if s.whole {\n"}}},
 	{name: "unconfirmed safe messages precede the transitional configuration", file: fileOperational, seeds: 20, plan: "safe", edits: []edit{
 		{"	m.deliverTo(m.recovery.oldHigh, m.recovery.highDelivered())\n", "	if m.deliverTo(m.recovery.oldHigh, m.recovery.highDelivered()); MUTANT {\n		m.deliverTo(m.recovery.oldHigh, m.recovery.oldHigh)\n	}\n"}}},
-	{name: "packed safe messages become agreed", file: "totem/pg/scheduler.go", seeds: 100, plan: "safe", edits: []edit{
+	{name: "packed safe messages become agreed", file: "totem/pg/scheduler.go", in: "totem/pg", by: "TestFlowsKeepTheirOrder", edits: []edit{
 		{"	if q.head.guarantee == totem.Safe {\n", "	if q.head.guarantee == totem.Safe && !MUTANT {\n"}}},
 	{name: "fragments of departed nodes are dropped at the transitional configuration", file: "totem/pg/assembly.go", seeds: 60, slow: true, plan: "safe", edits: []edit{
 		{"c.Type == totem.TransitionalConfiguration {\n", "c.Type == totem.TransitionalConfiguration && !MUTANT {\n"}}},

@@ -27,7 +27,9 @@ func firstStep(t *testing.T, h *host, since int64, match func(history.Step) bool
 // The clients of a minority learn of their loss of quorum before the majority has its new ring.
 func TestMinorityLosesQuorumFirst(t *testing.T) {
 	for _, groups := range [][][]int{{{1}, {2, 3, 4, 5}}, {{3}, {1, 2, 4, 5}}, {{1, 2}, {3, 4, 5}}, {{4, 5}, {1, 2, 3}}} {
-		scenario(t, patient(5, 1000), func(c *Cluster) {
+		p := patient(5, 1000)
+		p.NoQuarantine = true // a probation would delay the merges from the third on
+		scenario(t, p, func(c *Cluster) {
 			for i := range 12 {
 				c.run(time.Second + time.Duration(i)*9*time.Millisecond)
 				if i%3 == 2 { // the partition begins while the nodes are probing already

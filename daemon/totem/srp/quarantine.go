@@ -49,8 +49,9 @@ func (m *Machine) probeRound() {
 		size = min(largeProbe, m.cfg.NetMTU)
 	}
 	for _, p := range advice.Probe {
-		id, watched := p.To, m.detector.Watches(p.To)
-		if p.Paired || !watched && !(m.members.memb.has(id) && m.detector.Replies(id)) {
+		id := p.To
+		reports := m.detector.Watches(id) || m.members.memb.has(id) && m.detector.Replies(id)
+		if p.Paired || !reports {
 			m.emit(Output{Kind: Survey, Probe: true, To: id, N: int(p.ID), On: p.Full})
 			continue
 		}

@@ -56,11 +56,11 @@ type window struct {
 	duplicates uint32       `handover:"again"`   // since the last visit
 	senders    uint32       `handover:"senders"` // other nodes that have sent since then
 	sender     totem.NodeID `handover:"sender"`
-	saturated  int          `handover:"steady"` // visits in a row with a backlog
-	recovering int          `handover:"deaf"`   // visits for which the last loss is still being repaired
-	quick      int          `handover:"quick"`  // visits for which rotations are to be short
+	recovering int          `handover:"deaf"`  // visits for which the last loss is still being repaired
+	quick      int          `handover:"quick"` // visits for which rotations are to be short
 
 	// Unused, but earlier releases require them in a rollback.
+	Steady int           `handover:"steady"`
 	Last   time.Duration `handover:"last"`
 	Period uint32        `handover:"period"`
 	Calm   bool          `handover:"calm"`
@@ -91,23 +91,19 @@ func (w *window) visit(c *Config, t *wire.Token, rotation time.Duration, backlog
 	}
 	delayed := w.budget.spent() || w.budget.slow > 0
 	w.budget.visit(c, rotation, &w.rotation, int(w.senders), w.quick > 0)
-	w.followLoss(c, t, backlog, f, delayed)
+	w.followLoss(c, t, backlog, delayed)
 	if w.duplicates, w.senders, w.sender = 0, 0, 0; c.buggify("windows fully grown") {
 		w.scale = maxScale
 	}
 }
 
 // followLoss adapts the frames. They do not grow while the delay is the limit.
-func (w *window) followLoss(c *Config, t *wire.Token, backlog uint32, f *flowControl, delayed bool) {
+func (w *window) followLoss(c *Config, t *wire.Token, backlog uint32, delayed bool) {
 	visit, rotation := w.frames(c)
 	scale, noise := max(w.scale, startScale), 2
 	if int(scale) <= tuning.LossyScale*startScale {
 		noise += int(t.FCC) / 16
 	}
-	if w.saturated++; backlog <= visit {
-		w.saturated = 0
-	}
-	others := f.others(t) / max(w.senders, 1)
 	switch w.recovering = max(w.recovering-1, 0); {
 	case len(t.RTR)+int(w.duplicates) > noise:
 		if w.recovering == 0 {
@@ -115,8 +111,6 @@ func (w *window) followLoss(c *Config, t *wire.Token, backlog uint32, f *flowCon
 		}
 		w.avoiding, w.limit = true, LimitLoss
 	case w.recovering > 0 || delayed:
-	case w.saturated > missing && f.trc > 0 && others > f.trc+f.trc/8: // this node may send what the others do
-		scale = min(scale*others/f.trc, 2*scale)
 	case backlog <= visit:
 		w.limit = LimitDemand
 	case int(visit) == c.MaxMessages && int(rotation) == c.WindowSize:

@@ -84,7 +84,7 @@ func TestClassify(t *testing.T) {
 			now := m.Next()
 			m.Begin(now)
 			for _, p := range m.Send(now) {
-				if round >= outage && random.Float64() >= loss && !(hole && p.Full) {
+				if round >= outage && random.Float64() >= loss && (!hole || !p.Full) {
 					m.Responded(now.Add(time.Millisecond), p.To, p.ID, p.Full)
 				}
 			}
