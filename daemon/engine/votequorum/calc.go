@@ -100,8 +100,8 @@ func (e *Engine) decide(total uint32) {
 		}
 		e.setWaitForAllStatus(false)
 	}
-	quorate := e.quorum <= total
-	if quorate {
+	quorate, vetoed := e.quorum <= total, e.Veto != nil && e.Veto()
+	if quorate && !vetoed { // otherwise both sides could hold the tie breaker
 		e.noteExtremes()
 	}
 	// A tie is an even split of the expected votes. The nodes that went away must be too few to have quorum in the other
@@ -114,7 +114,7 @@ func (e *Engine) decide(total uint32) {
 		e.log.Debugf("node is quorate as part of master_wins partition")
 		quorate = true
 	}
-	quorate = quorate && (e.Veto == nil || !e.Veto())
+	quorate = quorate && !vetoed
 	changed := quorate != e.quorate
 	if changed && quorate {
 		e.log.Debugf("quorum regained, resuming activity")
