@@ -70,7 +70,7 @@ func (p *proc) succeed(saved *handover.State) {
 		return
 	}
 	c.faults["replaced"]++
-	c.log(h, "replace", "%d bytes", len(state))
+	c.log(h, "replace", "begins") // the size of the state varies with the measured times of encryption
 	n := &proc{h: h, c: c, loop: c.world.NewNode(), alive: true, crashIn: p.crashIn, connID: p.connID}
 	n.net = p.net.Successor(n.loop)
 	n.drive()

@@ -76,7 +76,8 @@ func (l *Link) ResponseTimeout() time.Duration { return l.rtt().Timeout() }
 // Loss returns the percentage of the last pings that were lost while the link was up.
 func (l *Link) Loss() int { return l.path.Loss() }
 
-// interval does not grow with the token timeout for a link whose state is about to change. It is longer for one whose last ping went out with the answer to the peer's: the next one will, too.
+// interval does not grow with the token timeout for a link whose state is about to change. It is longer for one whose
+// last ping went out with the answer to the peer's: the next one will, too.
 func (l *Link) interval() time.Duration {
 	switch {
 	case l.up && l.hurried || !l.up && l.answers > 0:
