@@ -23,7 +23,7 @@ const (
 
 // owner names a package in the schema. Code that moves to another package keeps its entries.
 func owner(pkg *packages.Package) string {
-	if pkg.PkgPath == module+"/daemon/cmd/corosync/internal/server" {
+	if strings.HasPrefix(pkg.PkgPath, module+"/daemon/") && strings.HasSuffix(pkg.PkgPath, "/internal/server") {
 		return "main"
 	}
 	return pkg.Name
