@@ -429,11 +429,15 @@ func (n *Node) Shutdown(reason string) {
 	}
 	n.exiting = true
 	n.log.Debugf("Stopping: %s", reason)
+	leave := n.leave
+	if n.configSync != nil {
+		leave = func() { n.configSync.Flush(n.leave) }
+	}
 	if n.env.Drain == nil {
-		n.leave()
+		leave()
 		return
 	}
-	n.env.Drain(n.leave)
+	n.env.Drain(leave)
 }
 
 // Stopping reports whether a stop has begun.

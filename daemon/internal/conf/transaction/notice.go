@@ -79,7 +79,7 @@ func (s *Sync) takeNotice(n *notice) {
 		return
 	}
 	s.record.Superseded = &storage.Superseded{By: n.Revision, Revision: s.running().revision, Digest: s.running().digest}
-	s.saveAlarm.Set(s.env.Turns.Now())
+	s.saveAfter(0)
 	s.standing.since = s.env.Turns.Now()
 	if votes := s.env.Votes(nil); votes != nil && votes.Quorate {
 		s.standing.since = 0

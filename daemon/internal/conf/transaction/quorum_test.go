@@ -137,6 +137,33 @@ func TestRestoredNodeHasNoQuorum(t *testing.T) {
 	})
 }
 
+// The notice can arrive while the starting daemon still reads its disk. The daemon is stopped or replaced right afterwards.
+func TestRestoredNodeRemembersTheNotice(t *testing.T) {
+	seed.Each(t, 1, 20, func(t *testing.T, number uint64) {
+		c := newCluster(t, number, 1)
+		n1 := c.hosts[0]
+		snapshot := maps.Clone(n1.files)
+		c.join(n1, c.hosts[1])
+		c.join(n1, c.hosts[2])
+		n1.crash()
+		c.world.RunFor(15*time.Second + c.upTo(time.Second))
+		n1.files, n1.latency = snapshot, 500*time.Millisecond
+		n1.boot()
+		c.world.RunFor(time.Second)
+		c.net.Partition([]simnet.ID{1}, []simnet.ID{2, 3})
+		if number%2 == 0 {
+			c.await("an upgrade", n1.upgrade)
+		} else {
+			n1.loop.Input(func() { n1.node.Shutdown("test") })
+			c.await("the exit", func() bool { return !n1.up() })
+			n1.boot()
+		}
+		if c.world.RunFor(10 * time.Second); n1.state().Quorate {
+			t.Errorf("n1 has %+v", n1.state())
+		}
+	})
+}
+
 // n4 is removed while it is cut off, and is then forced to a higher revision.
 func TestRemovedNodeCannotSupersedeTheCluster(t *testing.T) {
 	c := newCluster(t, 1, 4)

@@ -75,6 +75,7 @@ type Sync struct {
 	record     storage.Record
 	recordErr  error
 	saveAlarm  clock.Alarm
+	unsaved    bool      // saveAlarm is set
 	latest     api.Entry // of record.Installed; see committed
 	enabled    bool      // as of the last look at the disk
 	loading    bool
@@ -181,17 +182,34 @@ func (s *Sync) saveRecord() {
 	store, record := s.store(), s.record
 	s.write(func() error { return store.Save(record) }, func(err error) {
 		if err != nil {
-			s.saveAlarm.Set(s.env.Turns.Now().Add(maxBackoff))
+			s.saveAfter(maxBackoff)
 		}
 	})
 }
 
+func (s *Sync) saveAfter(d time.Duration) {
+	s.unsaved = true
+	s.saveAlarm.Set(s.env.Turns.Now().Add(d))
+}
+
 func (s *Sync) retrySave() {
-	if s.idle() && !s.retired {
+	if s.txn != nil || s.adopting || s.loading || len(s.jobs) > 0 {
+		s.saveAfter(tickInterval)
+	} else if s.unsaved = false; !s.retired {
 		s.saveRecord()
-	} else {
-		s.saveAlarm.Set(s.env.Turns.Now().Add(maxBackoff))
 	}
+}
+
+// Flush calls done once the record is on the disk, which a daemon that has given up quorum needs at its next start.
+// A disk that hangs or fails delays that by at most maxBackoff.
+func (s *Sync) Flush(done func()) { s.flushBy(s.env.Turns.Now().Add(maxBackoff), done) }
+
+func (s *Sync) flushBy(deadline clock.Instant, done func()) {
+	if s.superseded() != nil && (s.unsaved || len(s.jobs) > 0) && s.env.Turns.Now().Before(deadline) {
+		s.env.Turns.After(tickInterval, func() { s.flushBy(deadline, done) })
+		return
+	}
+	done()
 }
 
 // obstacle returns why the running daemon takes part in no transaction. Store.Obstacle has the reasons on the disk.
@@ -269,7 +287,7 @@ func (s *Sync) Release() bool {
 	if s.txn != nil || s.client != nil || s.stepping || s.retired || s.adopting || len(s.jobs) > 0 || s.transport.due {
 		return false
 	}
-	if s.disputed() || s.Undecided() != "" { // the successor would not know the members' opinions
+	if s.disputed() || s.Undecided() != "" || s.unsaved && s.superseded() != nil { // the successor would not know of these
 		return false
 	}
 	s.dropAlternative() // the next tick restores it if the upgrade fails

@@ -130,11 +130,11 @@ func (s *Sync) takeOpinion(from totem.NodeID, o opinion) {
 	s.standing.opinions[from] = o
 	if x := s.superseded(); x != nil && !x.By.After(o.Revision) { // the node is in the ring of those that are up to date
 		s.record.Superseded = nil
-		s.saveAlarm.Set(s.env.Turns.Now())
+		s.saveAfter(0)
 	}
 	if s.record.Undecided != nil && s.idle() && s.unanimous() { // nobody has committed it
 		s.record.Undecided = nil
-		s.saveAlarm.Set(s.env.Turns.Now())
+		s.saveAfter(0)
 	}
 	s.reviewVeto()
 }
