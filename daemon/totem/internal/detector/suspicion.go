@@ -187,21 +187,26 @@ func (s *Suspicion) report(now clock.Instant) *wire.Suspicion {
 }
 
 // witnesses weighs the current reports about a suspect. One observer that receives from it refutes the suspicion. It is
-// confirmed by two observers, or by all if fewer nodes report.
+// confirmed by two observers, or by all if there are fewer. A live member is an observer even if its reports are lost, or
+// else a node with heavy loss would accuse a healthy one on its own.
 func (s *Suspicion) witnesses(now clock.Instant, suspect totem.NodeID, watched []totem.NodeID) (confirmed, refuted bool) {
 	const needed = 2
-	reporting, agreeing := 0, 0
+	observers, agreeing := 0, 0
 	for i := range s.peers {
 		p := &s.peers[i]
-		if p.id == suspect || p.reportedAt == 0 || now.Sub(p.reportedAt) >= s.tenths(4) || !slices.Contains(watched, p.id) {
-			continue
-		}
-		reporting++
-		if slices.Contains(p.report.Suspects, suspect) {
-			agreeing++
-		} else if p.report.Observing {
+		switch member := s.terms.of(p.id); {
+		case p.id == suspect || !slices.Contains(watched, p.id):
+		case p.reportedAt == 0 || now.Sub(p.reportedAt) >= s.tenths(4):
+			if member != nil && member.applied != 0 && now.Sub(s.silentSince(p)) < s.timeout {
+				observers++
+			}
+		case slices.Contains(p.report.Suspects, suspect):
+			observers, agreeing = observers+1, agreeing+1
+		case p.report.Observing:
 			return false, true
+		default:
+			observers++
 		}
 	}
-	return agreeing >= min(needed, reporting), false
+	return agreeing >= min(needed, observers), false
 }
