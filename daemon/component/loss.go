@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 // transferable are the services that pass their coroipc clients to the next process.
@@ -70,5 +72,5 @@ func hasChildren(proc string) bool {
 // drops them if it fails. Services have the capabilities of the daemon.
 func canReopenMappings() bool {
 	mappings, _ := filepath.Glob("/proc/self/map_files/*")
-	return len(mappings) > 0 && exists(mappings[0])
+	return len(mappings) > 0 && diskfile.Exists(mappings[0])
 }

@@ -3,7 +3,6 @@ package component
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -239,11 +238,6 @@ func (s *Supervisor) load(name, program string) error {
 	s.cfg.Log.Noticef("service %s: starting %s", name, program)
 	s.run(c)
 	return nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // run starts the current process of a component.

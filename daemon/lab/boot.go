@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 // nodePaths are the directories a node has for itself, with the directory below
@@ -31,14 +33,14 @@ func (c *Cluster) addNode(id int, conf string) error {
 	spec := nodeSpec{Name: n.Name, Dir: n.dir, Binds: map[string]string{}, Tmpfs: []string{"/dev/shm", "/run"}}
 	seen := map[string]bool{}
 	for path, sub := range nodePaths {
-		if path == "/var/lib/pacemaker" && !exists(path) {
+		if path == "/var/lib/pacemaker" && !diskfile.Exists(path) {
 			continue
 		}
 		if err := os.MkdirAll(filepath.Join(n.dir, sub), 0o755); err != nil {
 			return err
 		}
 		spec.Binds[path] = sub
-		if parent := filepath.Dir(path); !exists(path) && !seen[parent] {
+		if parent := filepath.Dir(path); !diskfile.Exists(path) && !seen[parent] {
 			seen[parent] = true
 			spec.Overlay = append(spec.Overlay, parent)
 		}
@@ -68,16 +70,11 @@ func (c *Cluster) addNode(id int, conf string) error {
 	return nil
 }
 
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
-}
-
 // pacemakerDirs makes what Debian's pacemaker package has in /var/lib/pacemaker,
 // owned by the cluster user where that exists and may be used.
 func (n *Node) pacemakerDirs() error {
 	base := filepath.Join(n.dir, "pacemaker")
-	if !exists(base) {
+	if !diskfile.Exists(base) {
 		return nil
 	}
 	uid, gid := 0, 0

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 func TestMain(m *testing.M) { os.Exit(Stage(m.Run)) }
@@ -39,7 +41,7 @@ func TestShadowDir(t *testing.T) {
 			}
 		}
 		check(unix.Unmount(dir, unix.MNT_DETACH))
-		if exists(dir + "/new") {
+		if diskfile.Exists(dir + "/new") {
 			t.Fatalf("scratch in %s: the original directory changed", scratch)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"syscall"
+
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 // Exists reports whether there is anything at a path.
@@ -28,23 +30,8 @@ func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.Remove(f.Name()) }()
 	_, err = f.Write(data)
-	if err := cmp.Or(err, f.Chmod(mode), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return err
-	}
-	return flush(filepath.Dir(path))
-}
-
-func flush(path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return cmp.Or(f.Sync(), f.Close())
+	return diskfile.Commit(f, cmp.Or(err, f.Chmod(mode)), path)
 }
 
 // Backup replaces files, keeps each predecessor as NAME.before.N, and can restore them.
@@ -86,7 +73,7 @@ func (b *Backup) Move(path string) error {
 	}
 	b.Kept = append(b.Kept, kept)
 	b.undo = append(b.undo, func() error { return cmp.Or(os.RemoveAll(path), os.Rename(kept, path)) })
-	return flush(filepath.Dir(path))
+	return diskfile.Sync(filepath.Dir(path))
 }
 
 // Empty deletes the entries of a directory, if it exists. Restore also deletes later ones. The directory itself stays,
@@ -156,7 +143,7 @@ func copyAll(from, to string) error {
 		if err != nil || !e.IsDir() && !e.Type().IsRegular() {
 			return err
 		}
-		return flush(path)
+		return diskfile.Sync(path)
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 const (
@@ -106,7 +107,7 @@ func probe(program string) error {
 // checkPluginHost searches where the Runner does.
 func (in Installation) checkPluginHost() error {
 	const host = "corosync-plugin-host"
-	if !exists(in.Path(host)) && !exists(in.Path("../lib/corosync/"+host)) && !exists("/usr/lib/corosync/"+host) {
+	if !diskfile.Exists(in.Path(host)) && !diskfile.Exists(in.Path("../lib/corosync/"+host)) && !diskfile.Exists("/usr/lib/corosync/"+host) {
 		return errors.New(host + " is missing; install the package corosync-plugin")
 	}
 	return probe(in.Path(Runner))
@@ -116,7 +117,7 @@ func (in Installation) checkPluginHost() error {
 // on a full disk so that it can be emptied.
 func checkStorage(dir string, isNew bool) error {
 	f, err := os.CreateTemp(dir, ".check")
-	if parent := filepath.Dir(dir); errors.Is(err, fs.ErrNotExist) && parent != dir && !exists(dir) {
+	if parent := filepath.Dir(dir); errors.Is(err, fs.ErrNotExist) && parent != dir && !diskfile.Exists(dir) {
 		return checkStorage(parent, isNew)
 	}
 	if cause, ok := errors.AsType[*fs.PathError](err); ok {

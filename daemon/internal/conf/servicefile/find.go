@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -91,16 +92,11 @@ func (in Installation) byName(directory, name string) string {
 	_, short, _ := strings.Cut(name, "_") // openais_ckpt is in service_ckpt.lcrso
 	own, plugin := filepath.Join(directory, name), filepath.Join(pluginDirectory, "service_"+short+PluginSuffix)
 	switch {
-	case exists(own):
+	case diskfile.Exists(own):
 	case bundled(name) != "":
 		return in.Path(bundled(name))
-	case exists(plugin):
+	case diskfile.Exists(plugin):
 		return plugin
 	}
 	return own
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 	"github.com/corosync-go/corosync/libcorosync-go/braceconf"
 )
 
@@ -71,15 +72,7 @@ func makeDir(dir string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(dir))
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return diskfile.Sync(filepath.Dir(dir))
 }
 
 // Rename implements Disk.
@@ -87,7 +80,7 @@ func (OS) Rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(to))
+	return diskfile.Sync(filepath.Dir(to))
 }
 
 // Remove implements Disk.
@@ -95,7 +88,7 @@ func (OS) Remove(path string) error {
 	if err := os.Remove(path); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(path))
+	return diskfile.Sync(filepath.Dir(path))
 }
 
 // List implements Disk.
@@ -109,10 +102,7 @@ func (OS) List(dir string) ([]string, error) {
 }
 
 // Exists implements Disk.
-func (OS) Exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
-}
+func (OS) Exists(path string) bool { return diskfile.Exists(path) }
 
 // Resolve implements Disk.
 func (OS) Resolve(path string) string {

@@ -6,11 +6,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 	"github.com/corosync-go/corosync/daemon/logsys"
 )
 
@@ -115,22 +115,10 @@ func (f *File) store(lines [][]byte, last bool) error {
 		return nil
 	}
 	f.retired = last
-	temporary := f.path + ".new"
-	out, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
+	out, err := os.OpenFile(f.path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o640)
 	if err != nil {
 		return err
 	}
 	_, err = out.Write(append(bytes.Join(lines, []byte("\n")), '\n'))
-	if err = errors.Join(err, out.Sync(), out.Close()); err == nil {
-		err = os.Rename(temporary, f.path)
-	}
-	if err != nil {
-		_ = os.Remove(temporary) // frees a full disk
-		return err
-	}
-	dir, err := os.Open(filepath.Dir(f.path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return diskfile.Commit(out, err, f.path)
 }
