@@ -35,3 +35,11 @@ type Turns interface {
 	// OnTurnEnd adds fn to the calls made at the end of every turn, in order of registration.
 	OnTurnEnd(fn func())
 }
+
+// Cancel stops the timer in a variable, if there is one, and clears the variable.
+func Cancel(t *Timer) {
+	if *t != nil {
+		(*t).Stop()
+		*t = nil
+	}
+}

@@ -29,9 +29,4 @@ func (t *runTimer) start(l *loop.Loop, elapsed, tick time.Duration, onTick func(
 	})
 }
 
-func (t *runTimer) stop() {
-	if t.timer != nil {
-		t.timer.Stop()
-		t.timer = nil
-	}
-}
+func (t *runTimer) stop() { clock.Cancel(&t.timer) }

@@ -1,6 +1,7 @@
 package syncengine
 
 import (
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -42,7 +43,7 @@ func (r *Runner) Running() bool { return r.m.Running() || len(r.unsent) > 0 }
 
 // Abort ends the present synchronisation because of a new configuration.
 func (r *Runner) Abort() {
-	stop(&r.retry)
+	clock.Cancel(&r.retry)
 	r.unsent = nil
 	r.m.Abort()
 	r.run()
@@ -99,7 +100,7 @@ func (r *Runner) execute(out []Output) bool {
 		case Schedule:
 			r.schedule()
 		case Cancel:
-			stop(&r.work)
+			clock.Cancel(&r.work)
 		case Complete:
 			r.host.SyncComplete()
 		case Init, Run, Activate, Abort:
@@ -111,7 +112,7 @@ func (r *Runner) execute(out []Output) bool {
 
 // schedule arranges the next TokenSent. A service that is not done may be waiting for a quorum device, which no token hastens.
 func (r *Runner) schedule() {
-	stop(&r.work)
+	clock.Cancel(&r.work)
 	next := func() {
 		r.work = nil
 		r.m.TokenSent()
@@ -158,11 +159,4 @@ func (r *Runner) resend() (done bool) {
 		r.run()
 	}
 	return true
-}
-
-func stop(t *service.Timer) {
-	if *t != nil {
-		(*t).Stop()
-		*t = nil
-	}
 }

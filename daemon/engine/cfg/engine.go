@@ -1,6 +1,7 @@
 package cfg
 
 import (
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -46,7 +47,7 @@ func (e *Engine) Init(api service.API) error {
 }
 
 // Exit ends a negotiation that is going on. Its clients see their connections close.
-func (e *Engine) Exit() { e.shutdown.stopTimer() }
+func (e *Engine) Exit() { clock.Cancel(&e.shutdown.timer) }
 
 // LibInit prepares a connection.
 func (e *Engine) LibInit(c service.Conn) error {

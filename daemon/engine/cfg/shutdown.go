@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -31,15 +32,8 @@ type negotiation struct {
 	timer     service.Timer
 }
 
-func (n *negotiation) stopTimer() {
-	if n.timer != nil {
-		n.timer.Stop()
-		n.timer = nil
-	}
-}
-
 func (n *negotiation) clear() {
-	n.stopTimer()
+	clock.Cancel(&n.timer)
 	*n = negotiation{}
 }
 

@@ -1,6 +1,7 @@
 package cmap
 
 import (
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -64,10 +65,7 @@ func (e *Engine) Init(api service.API) error {
 // Exit ends the tracking.
 func (e *Engine) Exit() {
 	e.api.DB().Untrack(e.version)
-	if e.statsPoll != nil {
-		e.statsPoll.Stop()
-		e.statsPoll = nil
-	}
+	clock.Cancel(&e.statsPoll)
 }
 
 // Exec returns the one ring message of the service.

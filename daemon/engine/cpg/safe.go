@@ -3,6 +3,7 @@ package cpg
 import (
 	"slices"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -90,9 +91,7 @@ func (e *Engine) safe(request uint64) {
 
 // dropSafeRequests forgets those of a ring that has ended. The next ring must not confirm a message before clients know of it.
 func (e *Engine) dropSafeRequests() {
-	if e.awaiting.next != nil {
-		e.awaiting.next.Stop()
-	}
+	clock.Cancel(&e.awaiting.next)
 	e.awaiting = safeRequests{}
 	for _, cl := range e.clients {
 		cl.marks = nil

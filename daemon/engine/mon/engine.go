@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
 )
@@ -123,14 +124,7 @@ func (e *Engine) start(r *resource) error {
 func (e *Engine) Exit() {
 	for _, r := range e.resources {
 		e.api.DB().Untrack(r.keys)
-		r.stop()
-	}
-}
-
-func (r *resource) stop() {
-	if r.timer != nil {
-		r.timer.Stop()
-		r.timer = nil
+		clock.Cancel(&r.timer)
 	}
 }
 
@@ -192,7 +186,7 @@ func (e *Engine) configure(r *resource) {
 	if text, ok := e.periodText(r); ok {
 		e.setPeriod(r, text)
 	}
-	r.stop()
+	clock.Cancel(&r.timer)
 	text, err := db.GetString(r.path + "max")
 	if err == nil {
 		r.max, err = r.parse(strings.TrimSpace(text))

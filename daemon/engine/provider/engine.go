@@ -83,9 +83,7 @@ func (e *Engine) Init(api service.API) error {
 // Exit ends the questions.
 func (e *Engine) Exit() {
 	e.over = true
-	if e.alarm != nil {
-		e.alarm.Stop()
-	}
+	clock.Cancel(&e.alarm)
 }
 
 // Lib returns no functions: clients ask the quorum service.
@@ -274,9 +272,7 @@ func (e *Engine) due() {
 
 // plan sets the alarm to what comes next.
 func (e *Engine) plan() {
-	if e.alarm != nil {
-		e.alarm.Stop()
-	}
+	clock.Cancel(&e.alarm)
 	next := clock.Never
 	for _, t := range []clock.Instant{e.askAt, e.silentAt, e.tellAt} {
 		if t != 0 {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
@@ -126,9 +127,7 @@ func (e *Engine) pass(q *question) {
 // wait gives the next answer its time. What nodes tell each other may be lost, and early releases do not know of it. So the question then
 // goes through the ring.
 func (e *Engine) wait(conn uint64, q *question) {
-	if q.timer != nil {
-		q.timer.Stop()
-	}
+	clock.Cancel(&q.timer)
 	patience := silence + time.Duration(len(e.api.Members()))*visit
 	if q.direct {
 		patience /= 2

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/service"
 )
@@ -150,9 +151,7 @@ func (e *Engine) applyTimeout(seconds uint32) {
 func (e *Engine) ticklePeriod() time.Duration { return time.Duration(e.timeoutSec) * time.Second / 2 }
 
 func (e *Engine) rearm() {
-	if e.tickle != nil {
-		e.tickle.Stop()
-	}
+	clock.Cancel(&e.tickle)
 	e.tickle = e.api.After(e.ticklePeriod(), e.tickleDevice)
 }
 
@@ -192,10 +191,7 @@ func (e *Engine) Exit() {
 	for _, r := range e.resources {
 		e.forget(r)
 	}
-	if e.tickle != nil {
-		e.tickle.Stop()
-		e.tickle = nil
-	}
+	clock.Cancel(&e.tickle)
 	if e.device != nil {
 		e.api.Log().Infof("magically closing the watchdog.")
 		if err := e.device.Close(); err != nil {

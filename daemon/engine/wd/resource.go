@@ -3,6 +3,7 @@ package wd
 import (
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/logsys"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -115,15 +116,8 @@ func (e *Engine) complete(r *resource) bool {
 }
 
 func (e *Engine) after(r *resource, d time.Duration) {
-	r.stop()
+	clock.Cancel(&r.timer)
 	r.timer = e.api.After(d, func() { e.checkResource(r) })
-}
-
-func (r *resource) stop() {
-	if r.timer != nil {
-		r.timer.Stop()
-		r.timer = nil
-	}
 }
 
 func (e *Engine) setState(r *resource, s state, event string) {
@@ -152,7 +146,7 @@ func (e *Engine) keyChanged(r *resource, ev icmap.Event, key string) {
 }
 
 func (e *Engine) forget(r *resource) {
-	r.stop()
+	clock.Cancel(&r.timer)
 	if r.keys != nil {
 		e.api.DB().Untrack(r.keys)
 	}
@@ -171,7 +165,7 @@ func (e *Engine) configure(r *resource) {
 		e.setState(r, stopped, "config_changed")
 		return
 	}
-	r.stop()
+	clock.Cancel(&r.timer)
 	if text, _ := e.api.DB().GetString(r.path + "state"); text == string(stopped) {
 		e.setState(r, stopped, "config_changed")
 		return

@@ -167,10 +167,7 @@ func (m *Machine) needed() []totem.NodeID {
 func (m *Machine) Wake() { m.sendAfter(0) }
 
 func (m *Machine) sendAfter(d time.Duration) {
-	if m.timer != nil {
-		m.timer.Stop()
-		m.timer = nil
-	}
+	clock.Cancel(&m.timer)
 	if !m.inFlight && (m.proposal != nil || m.round != nil) {
 		m.timer = m.clock.After(d, m.send)
 	}
