@@ -102,12 +102,7 @@ func (l *Loop) Run() error {
 
 // Stop ends Run. Functions that were posted before still run. Later ones are refused.
 func (l *Loop) Stop() {
-	_ = l.Post(func() {
-		l.stopping = true
-		l.mu.Lock()
-		l.stopped = true
-		l.mu.Unlock()
-	})
+	_ = l.Post(l.Halt)
 }
 
 // Halt ends Run with the present turn. Unlike Stop it is for the owner goroutine, and nothing runs any more: the descriptors belong to

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"container/heap"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -44,19 +45,16 @@ func (t *timer) Set(at clock.Instant) {
 	t.order = h.order
 	h.order++
 	if t.index < 0 {
-		t.index = len(h.list)
-		h.list = append(h.list, t)
-		h.up(t.index)
-		return
+		heap.Push(h, t)
+	} else {
+		heap.Fix(h, t.index)
 	}
-	h.down(t.index)
-	h.up(t.index)
 }
 
 // Stop prevents the call if it has not been made yet.
 func (t *timer) Stop() {
 	if t.index >= 0 {
-		t.heap.remove(t.index)
+		heap.Remove(t.heap, t.index)
 	}
 }
 
@@ -77,59 +75,34 @@ func (h *timerHeap) expire(now clock.Instant) {
 		if t.at > now || t.order >= limit {
 			return
 		}
-		h.remove(0)
+		heap.Pop(h)
 		t.fn()
 	}
 }
 
-func (h *timerHeap) less(a, b *timer) bool {
+// Len, Less, Swap, Push and Pop implement [heap.Interface].
+
+func (h *timerHeap) Len() int { return len(h.list) }
+
+func (h *timerHeap) Less(i, j int) bool {
+	a, b := h.list[i], h.list[j]
 	return a.at < b.at || a.at == b.at && a.order < b.order
 }
 
-func (h *timerHeap) swap(i, j int) {
+func (h *timerHeap) Swap(i, j int) {
 	h.list[i], h.list[j] = h.list[j], h.list[i]
 	h.list[i].index, h.list[j].index = i, j
 }
 
-func (h *timerHeap) up(i int) {
-	for i > 0 {
-		parent := (i - 1) / 2
-		if !h.less(h.list[i], h.list[parent]) {
-			return
-		}
-		h.swap(i, parent)
-		i = parent
-	}
+func (h *timerHeap) Push(x any) {
+	t := x.(*timer)
+	t.index, h.list = len(h.list), append(h.list, t)
 }
 
-func (h *timerHeap) down(i int) {
-	for {
-		child := 2*i + 1
-		if child >= len(h.list) {
-			return
-		}
-		if r := child + 1; r < len(h.list) && h.less(h.list[r], h.list[child]) {
-			child = r
-		}
-		if !h.less(h.list[child], h.list[i]) {
-			return
-		}
-		h.swap(i, child)
-		i = child
-	}
-}
-
-func (h *timerHeap) remove(i int) {
-	t := h.list[i]
+func (h *timerHeap) Pop() any {
 	last := len(h.list) - 1
-	if i != last {
-		h.swap(i, last)
-	}
-	h.list[last] = nil
+	t := h.list[last]
+	h.list[last], t.index = nil, -1
 	h.list = h.list[:last]
-	t.index = -1
-	if i != last {
-		h.down(i)
-		h.up(i)
-	}
+	return t
 }
