@@ -2,6 +2,7 @@ package cpg
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -304,14 +305,6 @@ func (e *Engine) mcastWhole(msg []byte) error {
 	return err
 }
 
-func remove[T comparable](list []T, v T) []T {
-	for i, x := range list {
-		if x == v {
-			copy(list[i:], list[i+1:])
-			var zero T
-			list[len(list)-1] = zero
-			return list[:len(list)-1]
-		}
-	}
-	return list
+func remove(list []*client, cl *client) []*client {
+	return slices.DeleteFunc(list, func(o *client) bool { return o == cl })
 }

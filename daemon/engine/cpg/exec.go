@@ -1,7 +1,6 @@
 package cpg
 
 import (
-	"encoding/binary"
 	"slices"
 
 	"github.com/corosync-go/corosync/daemon/logsys"
@@ -9,17 +8,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
-
-// order returns the byte order of a sender.
-func order(foreign bool) binary.ByteOrder {
-	switch {
-	case !foreign:
-		return binary.NativeEndian
-	case binary.NativeEndian.Uint16([]byte{1, 0}) == 1:
-		return binary.BigEndian
-	}
-	return binary.LittleEndian
-}
 
 // malformed counts and logs a message that cannot be parsed, the first ones and then ever fewer.
 func (e *Engine) malformed(from totem.NodeID, err error) {
@@ -29,7 +17,7 @@ func (e *Engine) malformed(from totem.NodeID, err error) {
 }
 
 func (e *Engine) execProcJoin(from totem.NodeID, msg []byte, foreign bool) {
-	x, err := ipcmsg.ParseExecCPGProc(msg, order(foreign))
+	x, err := ipcmsg.ParseExecCPGProc(msg, ipcmsg.Order(foreign))
 	if err != nil {
 		e.malformed(from, err)
 		return
@@ -64,7 +52,7 @@ func (e *Engine) roomFor(m member, name []byte) bool {
 }
 
 func (e *Engine) execProcLeave(from totem.NodeID, msg []byte, foreign bool) {
-	x, err := ipcmsg.ParseExecCPGProc(msg, order(foreign))
+	x, err := ipcmsg.ParseExecCPGProc(msg, ipcmsg.Order(foreign))
 	if err != nil {
 		e.malformed(from, err)
 		return
@@ -113,7 +101,7 @@ func (e *Engine) left(pid uint32, name string) {
 }
 
 func (e *Engine) execJoinList(from totem.NodeID, msg []byte, foreign bool) {
-	list, err := ipcmsg.ParseExecCPGJoinList(msg, order(foreign))
+	list, err := ipcmsg.ParseExecCPGJoinList(msg, ipcmsg.Order(foreign))
 	if err != nil {
 		e.malformed(from, err)
 		return
@@ -138,11 +126,11 @@ func (e *Engine) execDownlist(from totem.NodeID, msg []byte, foreign bool) {
 	if len(msg) < ipcmsg.ExecCPGDownlistSize {
 		return
 	}
-	e.api.Log().Debugf("downlist left_list: %d received", order(foreign).Uint32(msg[24:]))
+	e.api.Log().Debugf("downlist left_list: %d received", ipcmsg.Order(foreign).Uint32(msg[24:]))
 }
 
 func (e *Engine) execMcast(from totem.NodeID, msg []byte, foreign bool) {
-	x, err := ipcmsg.ParseExecCPGMcast(msg, order(foreign))
+	x, err := ipcmsg.ParseExecCPGMcast(msg, ipcmsg.Order(foreign))
 	if err != nil {
 		e.malformed(from, err)
 		return
@@ -156,7 +144,7 @@ func (e *Engine) execMcast(from totem.NodeID, msg []byte, foreign bool) {
 }
 
 func (e *Engine) execPartialMcast(from totem.NodeID, msg []byte, foreign bool) {
-	x, err := ipcmsg.ParseExecCPGPartialMcast(msg, order(foreign))
+	x, err := ipcmsg.ParseExecCPGPartialMcast(msg, ipcmsg.Order(foreign))
 	if err != nil {
 		e.malformed(from, err)
 		return
