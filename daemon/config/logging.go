@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -14,38 +15,13 @@ import (
 // out in logsys.System.Apply; wrap its error with LoggingError.
 func ReadLogging(m *icmap.Map) (s logsys.Settings, warnings []string, err error) {
 	s = logsys.DefaultSettings()
-	onOff := func(key string, to *bool) {
-		v, e := m.GetString("logging." + key)
-		switch {
-		case e != nil || err != nil:
-		case v == "on":
-			*to = true
-		case v == "off":
-			*to = false
-		default:
-			err = fmt.Errorf("unknown value for %s", key)
-		}
-	}
-	onOff("fileline", &s.FileLine)
-	onOff("function_name", &s.FunctionName)
-	if v, e := m.GetString("logging.timestamp"); e == nil && err == nil {
-		switch v {
-		case "on":
-			s.Timestamp = logsys.TimestampOn
-		case "hires":
-			s.Timestamp = logsys.TimestampHires
-		case "off":
-			s.Timestamp = logsys.TimestampOff
-		default:
-			err = fmt.Errorf("unknown value for timestamp")
-		}
-	}
-	onOff("blackbox", &s.Blackbox)
-	if err == nil {
-		err = readTarget(m, "logging.", &s.Target, &s.Facility, &warnings)
-	}
-	if err != nil {
-		return s, warnings, LoggingError(err)
+	r := &logReader{m: m, prefix: "logging."}
+	choose(r, "fileline", onOff, &s.FileLine)
+	choose(r, "function_name", onOff, &s.FunctionName)
+	choose(r, "timestamp", timestamps, &s.Timestamp)
+	choose(r, "blackbox", onOff, &s.Blackbox)
+	if r.readTarget(&s.Target, &s.Facility); r.err != nil {
+		return s, r.warnings, LoggingError(r.err)
 	}
 	for key := range m.All("logging.logger_subsys.") {
 		name, word, ok := strings.Cut(strings.TrimPrefix(key, "logging.logger_subsys."), ".")
@@ -54,102 +30,85 @@ func ReadLogging(m *icmap.Map) (s logsys.Settings, warnings []string, err error)
 		}
 		t := s.Target
 		t.Debug = logsys.DebugOff // a subsystem does not inherit debug
+		r.prefix = "logging.logger_subsys." + name + "."
 		// A facility in a subsystem changes the one of all, as in the C daemon.
-		if err := readTarget(m, "logging.logger_subsys."+name+".", &t, &s.Facility, &warnings); err != nil {
-			return s, warnings, LoggingError(err)
+		if r.readTarget(&t, &s.Facility); r.err != nil {
+			return s, r.warnings, LoggingError(r.err)
 		}
 		if s.Subsys == nil {
 			s.Subsys = make(map[string]logsys.Target)
 		}
 		s.Subsys[name] = t
 	}
-	return s, warnings, nil
+	return s, r.warnings, nil
 }
 
 // LoggingError wraps an error of the logging section as the C daemon does.
 func LoggingError(err error) error { return fmt.Errorf("parse error in config: %w.", err) }
 
+// The words that logging keys accept.
+var (
+	onOff      = map[string]bool{"on": true, "off": false}
+	switches   = map[string]bool{"on": true, "off": false, "yes": true, "no": false}
+	timestamps = map[string]logsys.Timestamp{"on": logsys.TimestampOn, "off": logsys.TimestampOff, "hires": logsys.TimestampHires}
+	debugModes = map[string]logsys.DebugMode{"on": logsys.DebugOn, "off": logsys.DebugOff, "trace": logsys.DebugTrace}
+)
+
+// logReader reads the logging keys below a prefix, and none after its first error.
+type logReader struct {
+	m        *icmap.Map
+	prefix   string
+	warnings []string
+	err      error
+}
+
 // readTarget reads the keys that the top level and subsystems have in common.
-func readTarget(m *icmap.Map, prefix string, t *logsys.Target, facility *int, warnings *[]string) error {
-	destination := func(key string, to *bool, replacement string) error {
-		v, err := m.GetString(prefix + key)
-		if err != nil {
-			return nil
-		}
-		if replacement != "" {
-			*warnings = append(*warnings, fmt.Sprintf("Warning: the %s config parameter has been obsoleted."+
-				" See corosync.conf man page %s directive.", key, replacement))
-		}
-		switch v {
-		case "yes", "on":
-			*to = true
-		case "no", "off":
-			*to = false
-		default:
-			return fmt.Errorf("unknown value for %s", key)
-		}
-		return nil
+func (r *logReader) readTarget(t *logsys.Target, facility *int) {
+	choose(r, "to_stderr", switches, &t.Stderr)
+	choose(r, "to_syslog", switches, &t.Syslog)
+	*facility, _ = logsys.ParseFacility("daemon")
+	parseKey(r, "syslog_facility", logsys.ParseFacility, facility, "unknown syslog facility specified")
+	if r.err == nil && r.m.Has(r.prefix+"syslog_level") {
+		r.obsolete("syslog_level", "syslog_priority")
 	}
-	priority := func(key, what string, to *logsys.Level) error {
-		v, err := m.GetString(prefix + key)
-		if err != nil {
-			return nil
-		}
-		l, ok := logsys.ParseLevel(v)
-		if !ok {
-			return fmt.Errorf("unknown %s specified", what)
-		}
-		*to = l
-		return nil
-	}
-	if err := destination("to_stderr", &t.Stderr, ""); err != nil {
-		return err
-	}
-	if err := destination("to_syslog", &t.Syslog, ""); err != nil {
-		return err
-	}
-	if v, err := m.GetString(prefix + "syslog_facility"); err == nil {
-		f, ok := logsys.ParseFacility(v)
-		if !ok {
-			return fmt.Errorf("unknown syslog facility specified")
-		}
-		*facility = f
-	} else {
-		*facility, _ = logsys.ParseFacility("daemon")
-	}
-	if m.Has(prefix + "syslog_level") {
-		*warnings = append(*warnings, "Warning: the syslog_level config parameter has been obsoleted."+
-			" See corosync.conf man page syslog_priority directive.")
-	}
-	if err := priority("syslog_level", "syslog level", &t.SyslogPriority); err != nil {
-		return err
-	}
-	if err := priority("syslog_priority", "syslog priority", &t.SyslogPriority); err != nil {
-		return err
-	}
-	if v, err := m.GetString(prefix + "logfile"); err == nil {
+	parseKey(r, "syslog_level", logsys.ParseLevel, &t.SyslogPriority, "unknown syslog level specified")
+	parseKey(r, "syslog_priority", logsys.ParseLevel, &t.SyslogPriority, "unknown syslog priority specified")
+	if v, ok := r.get("logfile"); ok {
 		t.Logfile = v
 	}
-	if err := destination("to_file", &t.File, "to_logfile"); err != nil {
-		return err
+	if _, ok := r.get("to_file"); ok {
+		r.obsolete("to_file", "to_logfile")
 	}
-	if err := destination("to_logfile", &t.File, ""); err != nil {
-		return err
+	choose(r, "to_file", switches, &t.File)
+	choose(r, "to_logfile", switches, &t.File)
+	parseKey(r, "logfile_priority", logsys.ParseLevel, &t.LogfilePriority, "unknown logfile priority specified")
+	choose(r, "debug", debugModes, &t.Debug)
+}
+
+func (r *logReader) get(key string) (string, bool) {
+	v, err := r.m.GetString(r.prefix + key)
+	return v, err == nil && r.err == nil
+}
+
+func (r *logReader) obsolete(key, replacement string) {
+	r.warnings = append(r.warnings, fmt.Sprintf("Warning: the %s config parameter has been obsoleted."+
+		" See corosync.conf man page %s directive.", key, replacement))
+}
+
+// parseKey stores the value of a key, if it is set.
+func parseKey[T any](r *logReader, key string, parse func(string) (T, bool), to *T, refusal string) {
+	text, set := r.get(key)
+	if !set {
+		return
 	}
-	if err := priority("logfile_priority", "logfile priority", &t.LogfilePriority); err != nil {
-		return err
+	if v, ok := parse(text); ok {
+		*to = v
+	} else {
+		r.err = errors.New(refusal)
 	}
-	if v, err := m.GetString(prefix + "debug"); err == nil {
-		switch v {
-		case "trace":
-			t.Debug = logsys.DebugTrace
-		case "on":
-			t.Debug = logsys.DebugOn
-		case "off":
-			t.Debug = logsys.DebugOff
-		default:
-			return fmt.Errorf("unknown value for debug")
-		}
-	}
-	return nil
+}
+
+// choose is parseKey for a key that takes one of some words.
+func choose[T any](r *logReader, key string, words map[string]T, to *T) {
+	parseKey(r, key, func(text string) (T, bool) { v, ok := words[text]; return v, ok }, to, "unknown value for "+key)
 }
