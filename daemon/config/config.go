@@ -351,11 +351,8 @@ func (p *Params) read(m *icmap.Map, members int, deleted string) {
 			n = x.def(p, members)
 		}
 		if x.key == "token" && members > 2 {
-			coefficient := uint32(650)
 			// Also with an explicit token, and without the deletion rule, as in C.
-			if c, err := m.GetUint32("totem.token_coefficient"); err == nil {
-				coefficient = c
-			}
+			coefficient := valueOr(m.GetUint32, "totem.token_coefficient", 650)
 			n = uint32(min(uint64(n)+uint64(members-2)*uint64(coefficient), 1<<32-1))
 		}
 		*x.field(p) = n
@@ -470,27 +467,24 @@ func (p *Params) validate(m *icmap.Map, at Origin) []string {
 
 // readSystem reads section system and the watchdog keys.
 func readSystem(m *icmap.Map) System {
-	s := System{IPCType: "native", SchedRR: true, MoveToRootCgroup: "auto", StateDir: DefaultStateDir, WatchdogTimeoutSecs: 6}
-	get := func(key string, to *string) {
-		if v, err := m.GetString(key); err == nil {
-			*to = v
-		}
+	return System{
+		IPCType:             valueOr(m.GetString, "system.qb_ipc_type", "native"),
+		SchedRR:             valueOr(m.GetString, "system.sched_rr", "yes") == "yes",
+		Priority:            valueOr(m.GetString, "system.priority", ""),
+		MoveToRootCgroup:    valueOr(m.GetString, "system.move_to_root_cgroup", "auto"),
+		KnetHandleFallback:  valueOr(m.GetString, "system.allow_knet_handle_fallback", "no") == "yes",
+		StateDir:            valueOr(m.GetString, "system.state_dir", DefaultStateDir),
+		WatchdogDevice:      valueOr(m.GetString, "resources.watchdog_device", ""),
+		WatchdogTimeoutSecs: valueOr(m.GetUint32, "resources.watchdog_timeout", 6),
 	}
-	get("system.qb_ipc_type", &s.IPCType)
-	get("system.priority", &s.Priority)
-	get("system.move_to_root_cgroup", &s.MoveToRootCgroup)
-	get("system.state_dir", &s.StateDir)
-	get("resources.watchdog_device", &s.WatchdogDevice)
-	if v, err := m.GetString("system.sched_rr"); err == nil {
-		s.SchedRR = v == "yes"
+}
+
+// valueOr returns the value of a key, or fallback if the key is missing or has another type.
+func valueOr[T any](get func(key string) (T, error), key string, fallback T) T {
+	if v, err := get(key); err == nil {
+		return v
 	}
-	if v, err := m.GetString("system.allow_knet_handle_fallback"); err == nil {
-		s.KnetHandleFallback = v == "yes"
-	}
-	if n, err := m.GetUint32("resources.watchdog_timeout"); err == nil {
-		s.WatchdogTimeoutSecs = n
-	}
-	return s
+	return fallback
 }
 
 func readQuorum(m *icmap.Map) Quorum {

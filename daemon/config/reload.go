@@ -194,15 +194,11 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		return fail("Configuration is not valid", err)
 	}
 	next.Totem.ConfigVersion, _ = m.GetUint64("totem.config_version")
-	if s, err := m.GetString("totem.link_mode"); err == nil {
-		switch s {
-		case "active", "passive", "rr":
-			next.Totem.LinkMode = s
-		default:
-			log.Errorf("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.", braceconf.Excerpt(s))
-		}
-	} else {
-		next.Totem.LinkMode = "passive"
+	switch s := valueOr(m.GetString, "totem.link_mode", "passive"); s {
+	case "active", "passive", "rr":
+		next.Totem.LinkMode = s
+	default:
+		log.Errorf("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.", braceconf.Excerpt(s))
 	}
 	next.Nodes = readNodes(m)
 	next.Quorum.Device = readQuorum(m).Device

@@ -40,13 +40,10 @@ func Read(m *icmap.Map, env Env, origin Origin) (*Config, error) {
 	env = newRemember(env)
 	c := &Config{env: env, origin: origin, LocalNo: -1}
 	t := &c.Totem
-	t.Transport = Knet
-	if s, err := m.GetString("totem.transport"); err == nil {
-		switch t.Transport = Transport(s); t.Transport {
-		case Knet, UDPU, UDP:
-		default:
-			return nil, errors.New("Invalid transport type. Should be udpu, udp or knet" + origin.of("totem.transport"))
-		}
+	switch t.Transport = Transport(valueOr(m.GetString, "totem.transport", string(Knet))); t.Transport {
+	case Knet, UDPU, UDP:
+	default:
+		return nil, errors.New("Invalid transport type. Should be udpu, udp or knet" + origin.of("totem.transport"))
 	}
 	t.Version, _ = m.GetUint32("totem.version")
 	t.ConfigVersion, _ = m.GetUint64("totem.config_version")
@@ -54,12 +51,9 @@ func Read(m *icmap.Map, env Env, origin Origin) (*Config, error) {
 	if err := c.Crypto.read(m, env); err != nil {
 		return nil, err
 	}
-	t.LinkMode = "passive"
-	if s, err := m.GetString("totem.link_mode"); err == nil {
-		if len(s) > maxLinkMode {
-			return nil, errors.New("totem.link_mode is too long")
-		}
-		t.LinkMode = s
+	t.LinkMode = valueOr(m.GetString, "totem.link_mode", "passive")
+	if len(t.LinkMode) > maxLinkMode {
+		return nil, errors.New("totem.link_mode is too long")
 	}
 	if m.Has("totem.nodeid") {
 		c.Warnings = append(c.Warnings, "nodeid in totem section is deprecated and ignored. "+
@@ -75,9 +69,7 @@ func Read(m *icmap.Map, env Env, origin Origin) (*Config, error) {
 	if t.Transport == UDP {
 		t.IPVersion = "ipv4"
 	}
-	if s, err := m.GetString("totem.ip_version"); err == nil {
-		t.IPVersion = s
-	}
+	t.IPVersion = valueOr(m.GetString, "totem.ip_version", t.IPVersion)
 
 	pos, _ := findLocal(m, env)
 	hasBind := m.Has("totem.interface.0.bindnetaddr")
@@ -139,10 +131,7 @@ func orderWarnings(w []string) []string {
 
 // read fills c from the map and reads the key.
 func (c *Crypto) read(m *icmap.Map, env Env) error {
-	*c = Crypto{Model: "nss", Cipher: "none", Hash: "none"}
-	if s, err := m.GetString("totem.crypto_model"); err == nil {
-		c.Model = s
-	}
+	*c = Crypto{Model: valueOr(m.GetString, "totem.crypto_model", "nss"), Cipher: "none", Hash: "none"}
 	if s, _ := m.GetString("totem.secauth"); s == "on" {
 		c.Cipher, c.Hash = "aes256", "sha256"
 	}
@@ -361,36 +350,19 @@ func (c *Config) readInterface(m *icmap.Map, n int, reload bool) error {
 		if t.Broadcast {
 			l.Port = uint16(DefaultPort + 2*n)
 		}
-		if p, err := m.GetUint16(key("mcastport")); err == nil {
-			l.Port = p
-		}
-		l.TTL = 1
-		if v, err := m.GetUint8(key("ttl")); err == nil {
-			l.TTL = v
-		}
-		l.KnetTransport = "udp"
-		if s, err := m.GetString(key("knet_transport")); err == nil {
-			if s != "udp" && s != "sctp" {
-				return errors.New("Unrecognised knet_transport. expected 'udp' or 'sctp'" + c.origin.of(key("knet_transport")))
-			}
-			l.KnetTransport = s
+		l.Port = valueOr(m.GetUint16, key("mcastport"), l.Port)
+		l.TTL = valueOr(m.GetUint8, key("ttl"), 1)
+		l.KnetTransport = valueOr(m.GetString, key("knet_transport"), "udp")
+		if l.KnetTransport != "udp" && l.KnetTransport != "sctp" {
+			return errors.New("Unrecognised knet_transport. expected 'udp' or 'sctp'" + c.origin.of(key("knet_transport")))
 		}
 	}
 	l.Configured = true
-	u32 := func(word string, def uint32) uint32 {
-		if v, err := m.GetUint32(key(word)); err == nil {
-			return v
-		}
-		return def
-	}
-	l.Priority = 1
-	if v, err := m.GetUint8(key("knet_link_priority")); err == nil {
-		l.Priority = v
-	}
-	l.PingIntervalMs = u32("knet_ping_interval", 0) // 0: computed when the token is known
-	l.PingTimeoutMs = u32("knet_ping_timeout", 0)
-	l.PingPrecision = u32("knet_ping_precision", 2048)
-	l.PongCount = u32("knet_pong_count", 2)
+	l.Priority = valueOr(m.GetUint8, key("knet_link_priority"), 1)
+	l.PingIntervalMs = valueOr(m.GetUint32, key("knet_ping_interval"), 0) // 0: computed when the token is known
+	l.PingTimeoutMs = valueOr(m.GetUint32, key("knet_ping_timeout"), 0)
+	l.PingPrecision = valueOr(m.GetUint32, key("knet_ping_precision"), 2048)
+	l.PongCount = valueOr(m.GetUint32, key("knet_pong_count"), 2)
 
 	l.Members = nil
 	for k := range m.All(key("member.")) {
