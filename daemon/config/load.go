@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"math"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -370,7 +371,7 @@ func (l *loader) closeDaemon(s *section, g *group) {
 // value checks the text of key against its line in the schema; k may be nil.
 func (l *loader) value(it *item, key string, k *Key) (icmap.Value, bool) {
 	if k == nil || k.Type == icmap.TypeString {
-		if k != nil && k.Values != nil && !contains(k.Values, it.value) {
+		if k != nil && k.Values != nil && !slices.Contains(k.Values, it.value) {
 			l.fail(it.line, "%s", k.Refusal)
 			return icmap.Value{}, false
 		}
@@ -395,15 +396,6 @@ func (l *loader) value(it *item, key string, k *Key) (icmap.Value, bool) {
 		l.fail(it.line, "Value of key \"%s\" is expected to be integer in range (%s..%s), but \"%s\" was given", key, low, high, braceconf.Excerpt(it.value))
 	}
 	return v, ok
-}
-
-func contains(list []string, s string) bool {
-	for _, x := range list {
-		if x == s {
-			return true
-		}
-	}
-	return false
 }
 
 // number reads a decimal number as strtoll does: blanks before it and a sign

@@ -135,10 +135,10 @@ func (c *Crypto) read(m *icmap.Map, env Env) error {
 	if s, _ := m.GetString("totem.secauth"); s == "on" {
 		c.Cipher, c.Hash = "aes256", "sha256"
 	}
-	if s, err := m.GetString("totem.crypto_cipher"); err == nil && contains(byWord[[2]string{"totem", "crypto_cipher"}].Values, s) {
+	if s, err := m.GetString("totem.crypto_cipher"); err == nil && slices.Contains(Values("totem.crypto_cipher"), s) {
 		c.Cipher = s
 	}
-	if s, err := m.GetString("totem.crypto_hash"); err == nil && contains(byWord[[2]string{"totem", "crypto_hash"}].Values, s) {
+	if s, err := m.GetString("totem.crypto_hash"); err == nil && slices.Contains(Values("totem.crypto_hash"), s) {
 		c.Hash = s
 	}
 	if c.Cipher != "none" && c.Hash == "none" {
@@ -335,11 +335,7 @@ func (c *Config) readInterface(m *icmap.Map, n int, reload bool) error {
 			}
 			l.Mcast = a
 		} else if t.Transport == UDP {
-			if bind := c.Links[0].Bind; bind.IsValid() {
-				l.Mcast, _ = clusterMcast(t.ClusterName, n, bind.Is6())
-			} else {
-				l.Mcast, _ = clusterMcast(t.ClusterName, n, false)
-			}
+			l.Mcast, _ = clusterMcast(t.ClusterName, n, c.Links[0].Bind.Is6())
 		}
 		if s, _ := m.GetString(key("broadcast")); s == "yes" {
 			t.Broadcast = true

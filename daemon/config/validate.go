@@ -3,7 +3,6 @@ package config
 import (
 	"errors"
 	"fmt"
-	"net/netip"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/process/fips"
@@ -56,7 +55,7 @@ func (c *Config) Validate(m *icmap.Map) error {
 		if !t.Broadcast && t.Transport == UDP && l.Mcast.IsValid() {
 			if l.Mcast.Is4() != l.Bind.Is4() {
 				bad("Multicast address family does not match bind address family for interface %d%s", i, at("mcastaddr"))
-			} else if !isMulticast(l.Mcast) {
+			} else if !l.Mcast.IsMulticast() {
 				bad("mcastaddr is not a correct multicast address for interface %d%s", i, at("mcastaddr"))
 			}
 		}
@@ -87,13 +86,6 @@ func (c *Config) Validate(m *icmap.Map) error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-func isMulticast(a netip.Addr) bool {
-	if a.Is4() {
-		return a.As4()[0]&0xf0 == 0xe0
-	}
-	return a.IsMulticast()
 }
 
 // validateLive checks the values that a reload can change (totem_volatile_config_validate).
