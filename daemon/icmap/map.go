@@ -8,6 +8,7 @@ import (
 	"math"
 	"strings"
 
+	"github.com/corosync-go/corosync/libcorosync-go/cabi"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -116,7 +117,7 @@ func normalize(v Value) ([]byte, error) {
 	}
 	switch v.Type {
 	case TypeString:
-		text := textOf(v.Data)
+		text := cabi.CString(v.Data)
 		// A NUL may stand only as the last byte. It does not count for the length limit.
 		if len(v.Data) > len(text)+1 || len(text) > ValueMaxLen {
 			return nil, ErrInvalid
@@ -320,79 +321,51 @@ func (m *Map) SetString(key, v string) error {
 // SetBinary stores a bin.
 func (m *Map) SetBinary(key string, v []byte) error { return m.Set(key, Binary(v)) }
 
-// get returns the data of key if it has type t.
-func (m *Map) get(key string, t Type) ([]byte, error) {
+// get decodes the data of key if it has type t.
+func get[T any](m *Map, key string, t Type, decode func([]byte) T) (none T, _ error) {
 	it := m.items[key]
 	if it == nil {
-		return nil, ErrNotExist
+		return none, ErrNotExist
 	}
 	if it.typ != t {
-		return nil, ErrInvalid
+		return none, ErrInvalid
 	}
-	return it.data, nil
+	return decode(it.data), nil
 }
 
 // Typed getters return ErrNotExist, or ErrInvalid if the key has another type.
 
 // GetUint8 reads a u8.
 func (m *Map) GetUint8(key string) (uint8, error) {
-	d, err := m.get(key, TypeUint8)
-	if err != nil {
-		return 0, err
-	}
-	return d[0], nil
+	return get(m, key, TypeUint8, func(d []byte) uint8 { return d[0] })
 }
 
 // GetUint16 reads a u16.
 func (m *Map) GetUint16(key string) (uint16, error) {
-	d, err := m.get(key, TypeUint16)
-	if err != nil {
-		return 0, err
-	}
-	return binary.NativeEndian.Uint16(d), nil
+	return get(m, key, TypeUint16, binary.NativeEndian.Uint16)
 }
 
 // GetInt32 reads an i32.
 func (m *Map) GetInt32(key string) (int32, error) {
-	d, err := m.get(key, TypeInt32)
-	if err != nil {
-		return 0, err
-	}
-	return int32(binary.NativeEndian.Uint32(d)), nil
+	return get(m, key, TypeInt32, func(d []byte) int32 { return int32(binary.NativeEndian.Uint32(d)) })
 }
 
 // GetUint32 reads a u32.
 func (m *Map) GetUint32(key string) (uint32, error) {
-	d, err := m.get(key, TypeUint32)
-	if err != nil {
-		return 0, err
-	}
-	return binary.NativeEndian.Uint32(d), nil
+	return get(m, key, TypeUint32, binary.NativeEndian.Uint32)
 }
 
 // GetUint64 reads a u64.
 func (m *Map) GetUint64(key string) (uint64, error) {
-	d, err := m.get(key, TypeUint64)
-	if err != nil {
-		return 0, err
-	}
-	return binary.NativeEndian.Uint64(d), nil
+	return get(m, key, TypeUint64, binary.NativeEndian.Uint64)
 }
 
 // GetDouble reads a dbl.
 func (m *Map) GetDouble(key string) (float64, error) {
-	d, err := m.get(key, TypeDouble)
-	if err != nil {
-		return 0, err
-	}
-	return math.Float64frombits(binary.NativeEndian.Uint64(d)), nil
+	return get(m, key, TypeDouble, func(d []byte) float64 { return math.Float64frombits(binary.NativeEndian.Uint64(d)) })
 }
 
 // GetString reads a str.
 func (m *Map) GetString(key string) (string, error) {
-	d, err := m.get(key, TypeString)
-	if err != nil {
-		return "", err
-	}
-	return string(textOf(d)), nil
+	return get(m, key, TypeString, func(d []byte) string { return string(cabi.CString(d)) })
 }

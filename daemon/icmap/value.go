@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cabi"
 )
 
 // Type is the type of a value. The numbers are those of cmap_value_types_t and
@@ -204,14 +206,14 @@ func (v Value) Str() (string, bool) {
 	if v.Type != TypeString {
 		return "", false
 	}
-	return string(textOf(v.Data)), true
+	return string(cabi.CString(v.Data)), true
 }
 
 // String prints the value for people: `u32 = 5`.
 func (v Value) String() string {
 	switch v.Type {
 	case TypeString:
-		return "str = " + string(textOf(v.Data))
+		return "str = " + string(cabi.CString(v.Data))
 	case TypeBinary:
 		return fmt.Sprintf("bin = %x", v.Data)
 	case TypeFloat, TypeDouble:
@@ -225,12 +227,4 @@ func (v Value) String() string {
 		return fmt.Sprintf("%s = %d", v.Type, n)
 	}
 	return fmt.Sprintf("%s %x", v.Type, v.Data)
-}
-
-// textOf cuts b at its first NUL.
-func textOf(b []byte) []byte {
-	if i := bytes.IndexByte(b, 0); i >= 0 {
-		return b[:i]
-	}
-	return b
 }
