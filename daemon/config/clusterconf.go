@@ -136,7 +136,7 @@ type clusterConf struct {
 
 // open adds a section that stands for an element.
 func (s *section) open(name string, e *element) *section {
-	sub := &section{path: clip(s.join(name), icmap.KeyMaxLen), line: e.line, end: e.line, element: e.name}
+	sub := &section{path: clip(s.join(name), icmap.KeyMaxLen), end: e.line, element: e.name}
 	s.items = append(s.items, item{line: e.line, element: e.name, sub: sub})
 	return sub
 }

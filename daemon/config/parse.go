@@ -77,7 +77,6 @@ func (e Errors) err() error {
 // section is a node of the tree: what stands between braces.
 type section struct {
 	path  string // names of the sections around it and its own, joined by dots; "" for the file
-	line  int    // of the opening brace
 	end   int    // of the closing brace; 0 if it is missing
 	items []item // in file order
 
@@ -124,7 +123,7 @@ func (s *section) fill(body []braceconf.Statement) {
 			s.items[i] = item{line: b.Line, key: b.Name, value: b.Value}
 			continue
 		}
-		s.items[i] = item{line: b.Line, sub: &section{path: s.join(b.Name), line: b.Line, end: b.End}}
+		s.items[i] = item{line: b.Line, sub: &section{path: s.join(b.Name), end: b.End}}
 		s.items[i].sub.fill(b.Body)
 	}
 }

@@ -3,7 +3,6 @@ package ipcserver
 import (
 	"errors"
 	"slices"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 
@@ -90,8 +89,6 @@ type coroPending struct {
 	server   *Server
 	readOnly bool
 }
-
-func (p *coroPending) Refuse(errno syscall.Errno) { p.Pending.Refuse(errno) }
 
 func (p *coroPending) Accept() (link, error) {
 	number := p.Service()

@@ -79,7 +79,6 @@ func (n *node) boot() {
 		fmt.Fprintf(n.sim.errOut, "votequorum exec init failed: %v\n", err)
 	}
 	n.exec, n.lib = n.engine.Exec(), n.engine.Lib()
-	n.client.node = n
 	// The engine never refuses.
 	_ = n.engine.LibInit(&n.client)
 	n.syncing = true
@@ -249,7 +248,6 @@ func (n *node) PublishQuorum(q service.QuorumState) {
 
 // fakeConn is the connection of the simulated quorum device.
 type fakeConn struct {
-	node   *node
 	data   any
 	result cserr.Error
 }

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"fmt"
 	"path/filepath"
 	"runtime"
 	"time"
@@ -17,7 +16,6 @@ const (
 	exitFork          = 4
 	exitLogConfig     = 7
 	exitMainConfig    = 8
-	exitInitServices  = 13
 	exitFatal         = 15 // totem layer
 	exitStateDir      = 16
 	exitLock          = 17
@@ -54,12 +52,3 @@ func leave(sys *logsys.System, code int) int {
 	sys.Close(closeWait)
 	return code
 }
-
-// exitError carries an exit code through an error.
-type exitError struct {
-	code int
-	err  error
-}
-
-func (e *exitError) Error() string { return fmt.Sprintf("%v (exit %d)", e.err, e.code) }
-func (e *exitError) Unwrap() error { return e.err }
