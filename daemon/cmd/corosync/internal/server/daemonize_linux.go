@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -37,13 +36,8 @@ type child struct{ pipe *os.File }
 // detached returns the pipe if this is the second process. It is called once,
 // before anything else is started, and hides the variable from children.
 func detached() *child {
-	v := os.Getenv(childEnv)
-	if v == "" {
-		return nil
-	}
-	_ = os.Unsetenv(childEnv)
-	fd, err := strconv.Atoi(v)
-	if err != nil || fd < 3 {
+	fd, ok := inheritedFD(childEnv)
+	if !ok {
 		return nil
 	}
 	var st unix.Stat_t

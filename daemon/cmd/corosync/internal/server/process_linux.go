@@ -212,3 +212,10 @@ func errText(err error) string {
 	}
 	return strings.ToUpper(t[:1]) + t[1:]
 }
+
+// inheritedFD returns the descriptor that an environment variable names, and hides the variable from children.
+func inheritedFD(variable string) (fd int, ok bool) {
+	fd, err := strconv.Atoi(os.Getenv(variable))
+	_ = os.Unsetenv(variable)
+	return fd, err == nil && fd >= 3
+}

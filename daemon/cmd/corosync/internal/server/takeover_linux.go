@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
-	"strconv"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -27,13 +26,8 @@ type predecessor struct{ line *handover.Socket }
 
 // succeeding returns the daemon to take over from; nil if there is none. It is called once, before anything else is started.
 func succeeding() *predecessor {
-	v := os.Getenv(lineEnv)
-	if v == "" {
-		return nil
-	}
-	_ = os.Unsetenv(lineEnv)
-	fd, err := strconv.Atoi(v)
-	if err != nil || fd < 3 {
+	fd, ok := inheritedFD(lineEnv)
+	if !ok {
 		return nil
 	}
 	if t, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TYPE); err != nil || t != unix.SOCK_SEQPACKET {
