@@ -27,7 +27,7 @@ func Check(c *config.Config, db *icmap.Map) error {
 	}
 	defer lp.Close()
 	n, err := New(c, db, Env{
-		Turns: lp, Net: machine.New(lp), Files: config.OS{}, Logs: silent{}, Store: noStore{}, Barrier: noBarrier{}, Sampler: noSampler{},
+		Turns: lp, Net: machine.New(lp), Files: config.OS{}, Logs: logsys.DiscardAll(), Store: noStore{}, Barrier: noBarrier{}, Sampler: noSampler{},
 		Platform: noWatchdog{}, Offload: func(work, then func()) {}, Exit: func(int) {},
 		Provider: func(name string) (string, error) { return component.Provider(db, name) },
 	}) // without Loop, so it opens no endpoints
@@ -36,21 +36,6 @@ func Check(c *config.Config, db *icmap.Map) error {
 	}
 	return n.loadEngines()
 }
-
-// silent takes the place of the log: the caller tells the error.
-type silent struct{}
-
-func (silent) Logger(string) logsys.Logger { return silent{} }
-
-func (silent) Enabled(logsys.Level) bool        { return false }
-func (silent) Log(logsys.Level, string, ...any) {}
-func (silent) Critf(string, ...any)             {}
-func (silent) Errorf(string, ...any)            {}
-func (silent) Warningf(string, ...any)          {}
-func (silent) Noticef(string, ...any)           {}
-func (silent) Infof(string, ...any)             {}
-func (silent) Debugf(string, ...any)            {}
-func (silent) Tracef(string, ...any)            {}
 
 type noStore struct{}
 

@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"time"
@@ -106,18 +105,14 @@ func (n *Node) resumeDiagnosis() {
 }
 
 func (n *Node) attach(history *incident.Loaded, mutes []byte) {
-	wall := n.env.Wall
-	if wall == nil {
-		wall = time.Now
-	}
 	n.diagnosis.recorder = incident.New(incident.Env{
-		Self: n.config.NodeID, Turns: n.env.Turns, Wall: wall, Log: n.log, Offload: n.env.Offload,
+		Self: n.config.NodeID, Turns: n.env.Turns, Wall: n.wall, Log: n.log, Offload: n.env.Offload,
 		Progress: n.driver.Progress, Network: n.inspector(), Multicast: n.multicaster(execAccount),
 		Laggard: n.driver.Laggard, Detection: n.driver.Detection, Synchronizing: n.synchronizing,
 		Monitor: n.driver.Monitor(), Requested: n.driver.Resume,
 	}, history)
 	n.diagnosis.mutes = mute.New(mute.Env{
-		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: wall, Multicast: n.multicaster(execMutes),
+		Env: statefile.Env{Turns: n.env.Turns, Offload: n.env.Offload, Log: n.log}, DB: n.db, Wall: n.wall, Multicast: n.multicaster(execMutes),
 	}, n.config.System.StateDir, mutes)
 	n.driver.OnDeparture(n.diagnosis.recorder.Announced)
 	n.router.WatchQuorum(func(q service.QuorumState) {
@@ -187,10 +182,7 @@ func (n *Node) deliverDiagnosis(group string, from totem.NodeID, msg []byte, for
 	if len(msg) < ipcmsg.RequestHeaderSize {
 		return
 	}
-	id := binary.NativeEndian.Uint32(msg)
-	if foreign {
-		id = ipcmsg.Order(foreign).Uint32(msg)
-	}
+	id := ipcmsg.Order(foreign).Uint32(msg)
 	switch body := msg[ipcmsg.RequestHeaderSize:]; {
 	case id>>16 != serviceDiagnosis || group != service.GroupExec:
 	case uint16(id) == execRekey:

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -52,3 +54,11 @@ func (h host) NodeAddrs(id totem.NodeID) []service.NodeAddr {
 
 // Stats is the statistics map.
 func (h host) Stats() service.StatsMap { return h.stats }
+
+// wall returns the time of day.
+func (n *Node) wall() time.Time {
+	if n.env.Wall != nil {
+		return n.env.Wall()
+	}
+	return time.Now()
+}

@@ -2,7 +2,6 @@ package node
 
 import (
 	"net/netip"
-	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -14,11 +13,7 @@ func (n *Node) newIncarnation() incarnation.ID {
 	if n.env.CRules {
 		return 0
 	}
-	wall := n.env.Wall
-	if wall == nil {
-		wall = time.Now
-	}
-	return incarnation.New(wall(), n.env.Turns.Now())
+	return incarnation.New(n.wall(), n.env.Turns.Now())
 }
 
 // duplicates returns Condition.Duplicates.

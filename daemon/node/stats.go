@@ -53,10 +53,6 @@ func (n *Node) newStats() *stats.Registry {
 // 0.8 of the timeout is logged and recorded: other nodes may have declared this one failed.
 func (n *Node) watchSchedule() {
 	const late = 0.8
-	wall := n.env.Wall
-	if wall == nil {
-		wall = time.Now
-	}
 	last := n.env.Turns.Now()
 	token := n.config.Totem.Token() // when the alarm was set: a reload changes it
 	var alarm clock.Alarm
@@ -65,8 +61,8 @@ func (n *Node) watchSchedule() {
 		if limit := time.Duration(late * float64(token)); now.Sub(last) > limit {
 			delay := now.Sub(last)
 			n.log.Warningf("Corosync main process was not scheduled (@%d) for %.4f ms (threshold is %.4f ms). Consider token timeout increase.",
-				wall().UnixMilli(), millis(delay), millis(limit))
-			n.stats.ScheduleMiss(wall(), delay)
+				n.wall().UnixMilli(), millis(delay), millis(limit))
+			n.stats.ScheduleMiss(n.wall(), delay)
 		}
 		last, token = now, n.config.Totem.Token()
 		alarm.Set(now.Add(token / 3))
