@@ -42,14 +42,10 @@ func (n *Node) publishRelays() map[uint32]uint32 {
 			_ = n.db.SetUint32(key, via) // the name is valid
 		}
 	}
-	var ended []string
 	for key := range n.db.All(prefixRelay) {
 		if !current[key] {
-			ended = append(ended, key)
+			_ = n.db.Delete(key) // it exists
 		}
-	}
-	for _, key := range ended {
-		_ = n.db.Delete(key) // it exists
 	}
 	return relayed
 }

@@ -78,14 +78,10 @@ func (m *Monitor) publish() {
 		timeouts := &withSilence(cfg, detection.Silence).Totem.Params
 		list = s.withPrecautions(slices.Concat(list, examineWatchdog(timeouts, deviceWait(cfg, m.DB), s), examineQuorumPolicy(s), examineCluster(cfg, m.DB, s)))
 	}
-	var cleared []string
 	for key := range m.DB.All(keyFindings) {
 		if !slices.ContainsFunc(list, func(f finding) bool { return f.id == strings.TrimPrefix(key, keyFindings) }) {
-			cleared = append(cleared, key)
+			_ = m.DB.Delete(key) // it exists
 		}
-	}
-	for _, key := range cleared {
-		_ = m.DB.Delete(key) // it exists
 	}
 	publish(list, m.DB)
 }
