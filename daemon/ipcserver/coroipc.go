@@ -207,10 +207,6 @@ func (l *coroLink) Counters() qbipc.Counters { return qbipc.Counters(l.ServerCon
 
 // watchRequests has the loop look when the client has made a request, once start has been called.
 func (c *conn) watchRequests(l *coroLink) (start func()) {
-	work := func() {
-		if !c.isClosing {
-			c.serve()
-		}
-	}
+	work := c.serveMore
 	return l.WatchLater(func() bool { return !errors.Is(c.server.cfg.Loop.Post(work), loop.ErrBusy) })
 }

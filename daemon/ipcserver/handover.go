@@ -120,7 +120,6 @@ func (c *conn) save(st *handover.State) {
 	st.Value("connection", c)
 	c.saved = savedQueue{}
 	var fds []int
-	var err error
 	old := c.coro != nil
 	if st.Value("coroipc", &old); old {
 		var h coroipc.Held
@@ -134,10 +133,7 @@ func (c *conn) save(st *handover.State) {
 		h, fds = l.Hold()
 		st.Value("link", &h)
 	} else {
-		err = errors.New("its IPC protocol does not support live upgrade")
-	}
-	if err != nil {
-		st.Fail(fmt.Errorf("client %s (pid %d): %w", c.procname, c.creds.PID, err))
+		st.Fail(fmt.Errorf("client %s (pid %d): its IPC protocol does not support live upgrade", c.procname, c.creds.PID))
 	}
 	files(st, &fds)
 }
