@@ -1,7 +1,6 @@
 package logsys
 
 import (
-	"bytes"
 	"encoding/binary"
 	"io"
 	"sync"
@@ -133,11 +132,7 @@ func (b *blackbox) writeTo(w io.Writer) error {
 		0, 0xCCBBCCBB, 0xBBCCBBCC, 2, 0,
 		size, write, read, version, size + write + read + version,
 	}
-	var buf bytes.Buffer
-	if err := binary.Write(&buf, binary.NativeEndian, head); err != nil {
-		return err
-	}
-	if _, err := w.Write(buf.Bytes()); err != nil {
+	if err := binary.Write(w, binary.NativeEndian, head); err != nil {
 		return err
 	}
 	return binary.Write(w, binary.NativeEndian, words)

@@ -3,6 +3,7 @@ package logsys
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,25 +43,11 @@ func (l Level) String() string {
 // ParseLevel understands the values of syslog_priority and logfile_priority:
 // alert crit debug emerg err info notice warning.
 func ParseLevel(s string) (Level, bool) {
-	switch s {
-	case "emerg":
-		return Emerg, true
-	case "alert":
-		return Alert, true
-	case "crit":
-		return Crit, true
-	case "err", "error":
+	if s == "err" {
 		return Error, true
-	case "warning":
-		return Warning, true
-	case "notice":
-		return Notice, true
-	case "info":
-		return Info, true
-	case "debug":
-		return Debug, true
 	}
-	return 0, false
+	i := slices.Index(levelNames[:Trace], s)
+	return Level(max(i, 0)), i >= 0
 }
 
 // Logger writes messages of one subsystem. It is safe for all goroutines and

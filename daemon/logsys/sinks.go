@@ -43,12 +43,6 @@ func logrusLevel(l Level) logrus.Level {
 	return logrus.TraceLevel
 }
 
-// logfile is a log file, opened for append.
-type logfile struct {
-	path string
-	f    *os.File
-}
-
 // errKind refuses what cannot hold a log.
 var errKind = errors.New("it is neither a regular file nor a device, nor a pipe with a reader")
 
@@ -56,7 +50,7 @@ var errKind = errors.New("it is neither a regular file nor a device, nor a pipe 
 // the reader of a FIFO, because that would block the daemon's start. Not every
 // user may read a new file: the log has the id of the ring, which a frame needs
 // to be believed.
-func openLogfile(path string) (*logfile, error) {
+func openLogfile(path string) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|syscall.O_NONBLOCK|syscall.O_NOCTTY, 0o640)
 	if errors.Is(err, syscall.ENXIO) { // a FIFO without a reader, or a socket
 		if st, _ := os.Stat(path); st != nil && st.Mode()&os.ModeDevice == 0 {
@@ -70,26 +64,17 @@ func openLogfile(path string) (*logfile, error) {
 		}
 		return nil, fmt.Errorf("Can't open logfile '%s' for reason: %w", path, err)
 	}
-	return &logfile{path, f}, nil
-}
-
-// Write implements io.Writer. A full disk must not end the log, so it returns no error: logrus would print that to stderr,
-// perhaps a terminal that is gone.
-func (l *logfile) Write(b []byte) (int, error) {
-	_, _ = l.f.Write(b)
-	return len(b), nil
+	return f, nil
 }
 
 // errnoText is strerror: the runtime's texts, with a capital as in C.
 func errnoText(e syscall.Errno) string {
 	s := e.Error()
-	if s == "" {
-		return s
-	}
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// quiet swallows errors of stderr for the same reason.
+// quiet swallows write errors. A full disk must not end the log, and logrus would print the error to stderr, perhaps a
+// terminal that is gone.
 type quiet struct{ w io.Writer }
 
 func (q quiet) Write(b []byte) (int, error) {

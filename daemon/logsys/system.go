@@ -34,7 +34,7 @@ type System struct {
 
 	mu      sync.Mutex // guards what follows; never held while a file is opened
 	loggers map[string]*source
-	files   map[string]*logfile
+	files   map[string]*os.File
 	closed  bool
 	quiet   bool // see Quiet
 
@@ -85,7 +85,7 @@ func New(opt Options) *System {
 	s := &System{
 		opt:     opt,
 		loggers: make(map[string]*source),
-		files:   make(map[string]*logfile),
+		files:   make(map[string]*os.File),
 		queue:   make(chan any, queueLen),
 		done:    make(chan struct{}),
 	}
@@ -127,7 +127,7 @@ func (s *System) Reopen() error {
 }
 
 // apply is Apply with the open log files that may stay.
-func (s *System) apply(set Settings, stay map[string]*logfile) error {
+func (s *System) apply(set Settings, stay map[string]*os.File) error {
 	c := &config{set: set, files: make(map[string]*logrus.Logger)}
 	lay := func(k sinkKind) *layout {
 		return &layout{
@@ -135,7 +135,7 @@ func (s *System) apply(set Settings, stay map[string]*logfile) error {
 			ident: fmt.Sprintf("[%d] %s %s", s.opt.PID, s.opt.Host, Ident),
 		}
 	}
-	opened := make(map[string]*logfile)
+	opened := make(map[string]*os.File)
 	open := func(t *Target) error {
 		if t.Logfile == "" || opened[t.Logfile] != nil {
 			return nil
@@ -148,7 +148,7 @@ func (s *System) apply(set Settings, stay map[string]*logfile) error {
 			}
 		}
 		opened[t.Logfile] = f
-		c.files[t.Logfile] = newLogrus(f, lay(kindFile))
+		c.files[t.Logfile] = newLogrus(quiet{f}, lay(kindFile))
 		return nil
 	}
 	err := open(&set.Target)
@@ -160,7 +160,7 @@ func (s *System) apply(set Settings, stay map[string]*logfile) error {
 	if err != nil {
 		for p, f := range opened {
 			if stay[p] == nil {
-				_ = f.f.Close()
+				_ = f.Close()
 			}
 		}
 		return err
@@ -192,7 +192,7 @@ func (s *System) apply(set Settings, stay map[string]*logfile) error {
 			prev.closed.Store(true)
 			for p, f := range old {
 				if opened[p] != f {
-					_ = f.f.Close()
+					_ = f.Close()
 				}
 			}
 			if prev.sysout != nil {
@@ -343,7 +343,7 @@ func (s *System) writer() {
 		case stop:
 			s.mu.Lock()
 			for _, f := range s.files {
-				_ = f.f.Close()
+				_ = f.Close()
 			}
 			if c := s.cfg.Load(); c.sysout != nil {
 				c.sysout.close()
