@@ -92,9 +92,11 @@ func (n *Node) TryTimeout(d time.Duration, input string, argv ...string) (string
 }
 
 // WriteConf replaces the node's corosync.conf atomically, because the daemon may still be reading it for an earlier reload.
-func (n *Node) WriteConf(text string) error {
-	path := filepath.Join(n.dir, "etc/corosync.conf")
-	if err := os.WriteFile(path+".new", []byte(text), 0o644); err != nil {
+func (n *Node) WriteConf(text string) error { return n.replaceFile("etc/corosync.conf", text, 0o644) }
+
+func (n *Node) replaceFile(name, text string, mode os.FileMode) error {
+	path := filepath.Join(n.dir, name)
+	if err := os.WriteFile(path+".new", []byte(text), mode); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path)

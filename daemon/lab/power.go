@@ -63,13 +63,7 @@ func servePower(conn net.Conn, r PowerRequest, handle func(PowerRequest) error) 
 }
 
 // WriteFenceConf replaces the node's fence.conf atomically.
-func (n *Node) WriteFenceConf(text string) error {
-	path := filepath.Join(n.dir, "etc/fence.conf")
-	if err := os.WriteFile(path+".new", []byte(text), 0o600); err != nil {
-		return err
-	}
-	return os.Rename(path+".new", path)
-}
+func (n *Node) WriteFenceConf(text string) error { return n.replaceFile("etc/fence.conf", text, 0o600) }
 
 const agentMetadata = `<?xml version="1.0"?>
 <resource-agent name="fence_lab" shortdesc="Power switch of corosync-lab">

@@ -81,16 +81,8 @@ func runHub() (int, error) {
 			_ = cmd.Process.Signal(s)
 		}
 	}()
-	err = cmd.Wait()
-	var ee *exec.ExitError
-	if errors.As(err, &ee) {
-		if c := ee.ExitCode(); c >= 0 {
-			return c, nil
-		}
-		return 1, nil
-	}
-	if err != nil {
-		return 1, nil
+	if cmd.Wait() != nil {
+		return max(cmd.ProcessState.ExitCode(), 1), nil // ExitCode is -1 after a signal
 	}
 	return 0, nil
 }

@@ -323,10 +323,7 @@ func who(nodes []*node) string {
 	for i, n := range nodes {
 		ids[i] = n.ID
 	}
-	if len(ids) == 1 {
-		return fmt.Sprintf("node %d:", ids[0])
-	}
-	return "nodes " + list(ids) + ":"
+	return are(ids) + ":"
 }
 
 // startDaemon starts it in the background, as systemd and people do, so that a later one can take its place.
