@@ -114,11 +114,11 @@ func (a *assessor) isMember(id uint32) bool {
 	return slices.Contains(a.daemon.Members(), totem.NodeID(id))
 }
 
-// absent names the nodes that stay in the nodelist, and miss this change.
-func (a *assessor) absent() string {
+// absent names the running configuration's nodes that miss this change, and that c lists too.
+func (a *assessor) absent(c *config.Config) string {
 	var names []string
 	for i := range a.running.Nodes {
-		if id := a.running.Nodes[i].NodeID; !a.isMember(id) && Find(a.Next, id) != nil {
+		if id := a.running.Nodes[i].NodeID; !a.isMember(id) && Find(c, id) != nil {
 			names = append(names, Name(a.running, id))
 		}
 	}
@@ -158,7 +158,7 @@ func (a *assessor) encryption() {
 	case next.Cipher == "none" && old.Cipher != "none":
 		a.risk(api.RiskEncryption, "encryption would be off, because crypto_cipher is none or missing")
 	}
-	switch absent := a.absent(); {
+	switch absent := a.absent(a.Next); {
 	case absent == "":
 	case old.Cipher != next.Cipher || old.Hash != next.Hash || !slices.Equal(old.Key, next.Key):
 		a.risk(api.RiskMember, "%s: down, and locked out by a new key or algorithm; start it first, or afterwards run 'corosyncctl invite' here and 'corosyncctl join' there", absent)

@@ -41,8 +41,8 @@ func (a *assessor) links() {
 		switch old, next := &a.running.Links[i], &a.Next.Links[i]; {
 		case next.Configured && !old.Configured && !a.hasAddress(next.Local):
 			a.risk(api.RiskMember, "ring%d_addr is %s, but no interface of this node has that address", i, next.Local)
-		case old.Configured && !next.Configured && a.absent() != "":
-			a.risk(api.RiskMember, "%s: down, and may need link %d to catch up", a.absent(), i)
+		case old.Configured && !next.Configured && a.absent(a.Next) != "":
+			a.risk(api.RiskMember, "%s: down, and may need link %d to catch up", a.absent(a.Next), i)
 		}
 	}
 	if lost := a.cutOff(); len(lost) > 0 {

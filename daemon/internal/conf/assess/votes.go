@@ -25,7 +25,7 @@ func (a *assessor) votes(keys *icmap.Map) {
 	}
 	if a.Before.Quorate && a.gainsMajority() {
 		a.risk(api.RiskOverlap, "%s may have quorum too, and run the services that these votes would let continue here; "+
-			"make sure that the absent nodes are powered off", a.outsiders())
+			"make sure that the absent nodes are powered off", a.absent(a.running))
 	}
 	if breaksDevice(a.Next, keys) && !breaksDevice(a.running, a.daemon.Keys()) {
 		a.risk(api.RiskQuorum, "corosync-qdevice would exit, because its algorithm ffsplit needs quorum.device.votes: 1, and one vote for each node")
@@ -46,16 +46,6 @@ func (a *assessor) gainsMajority() bool {
 		}
 	}
 	return false
-}
-
-func (a *assessor) outsiders() string {
-	var names []string
-	for i := range a.running.Nodes {
-		if id := a.running.Nodes[i].NodeID; !a.isMember(id) {
-			names = append(names, Name(a.running, id))
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // IsFFSplit reports whether a configuration has corosync-qdevice with its default algorithm.
