@@ -1,6 +1,11 @@
 package service
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
+)
 
 // Verdict says how a request was treated.
 type Verdict uint8
@@ -18,13 +23,6 @@ const (
 	Later
 	// Denied: refused like Invalid, but with ACCESS, because the client is read-only.
 	Denied
-)
-
-// Numbers of cs_error_t in the answers that the router makes itself.
-const (
-	csTryAgain     = 6
-	csInvalidParam = 7
-	csAccess       = 11
 )
 
 // execOverhead is by how many bytes an exec message may exceed its request. cpg needs most: 144 bytes for a group name and a
@@ -75,15 +73,11 @@ func (r *Router) Request(s *Loaded, c Conn, req []byte) Verdict {
 }
 
 // bareReply is the answer to a request that no handler saw: id 0, size 24, error.
-var bareReply = func() (t [Denied + 1][]byte) {
-	for v, e := range map[Verdict]uint32{Overload: csTryAgain, Invalid: csInvalidParam, Denied: csAccess} {
-		b := make([]byte, 24)
-		binary.NativeEndian.PutUint32(b[8:], 24)
-		binary.NativeEndian.PutUint32(b[16:], e)
-		t[v] = b
-	}
-	return t
-}()
+var bareReply = [...][]byte{
+	Overload: ipcmsg.AppendResponse(nil, 0, cserr.TryAgain),
+	Invalid:  ipcmsg.AppendResponse(nil, 0, cserr.InvalidParam),
+	Denied:   ipcmsg.AppendResponse(nil, 0, cserr.Access),
+}
 
 func (r *Router) refuse(c Conn, v Verdict, silent bool) Verdict {
 	if silent {
