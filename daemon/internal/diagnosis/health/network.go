@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/conf/assess"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
@@ -64,11 +65,7 @@ func examineRejected(cfg *config.Config, rejected map[uint32]string) []finding {
 }
 
 func nodeName(cfg *config.Config, id uint32) string {
-	name := ""
-	if i := slices.IndexFunc(cfg.Nodes, func(n config.Node) bool { return n.NodeID == id }); i >= 0 {
-		name = strings.ReplaceAll(cfg.Nodes[i].Name, "|", "?")
-	}
-	return cmp.Or(name, fmt.Sprint("node ", id))
+	return strings.ReplaceAll(assess.Name(cfg, id), "|", "?")
 }
 
 // examineRelays reports the nodes that are reached only through another one, unless a quarantine separates them from this node.
