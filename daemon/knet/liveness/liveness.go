@@ -36,7 +36,7 @@ type Link struct {
 	damping damping       `handover:"-"`
 	hurried bool          `handover:"-"`
 
-	resortUntil clock.Instant `handover:"-"` // see LastResort
+	resortUntil clock.Instant `handover:"resortUntil,optional"` // see LastResort
 }
 
 // SetTimers changes the parameters. The state stays.
