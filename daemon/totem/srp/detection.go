@@ -166,7 +166,6 @@ func (m *Machine) probeMembers() {
 	}
 	if len(v.Failed) > 0 {
 		m.log.Noticef("No response for %d ms, declaring nodes failed:%s.", m.detector.Terms().Applied.Milliseconds(), list("", v.Failed))
-		m.detector.Silenced(m.now, m.members.candidates(), v.Failed)
 		m.members.fail(v.Failed...)
 	}
 	if m.keepQuorum() || len(v.Failed) > 0 {

@@ -44,6 +44,7 @@ func (m *Machine) enterGather(why Reason) {
 	m.capability.ringEnded()
 	m.recovery.abandon()
 	m.members.propose(&m.cfg, m.now, m.detector.Clique().Shut)
+	m.detector.Silenced(m.now, m.members.candidates(), m.members.failed)
 	m.keepQuorum()
 	m.detector.Gathering(m.now)
 	if s := &m.detector.Suspicion; s.Enabled() && !s.Probing() {

@@ -150,12 +150,13 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 		"or when it restarts.", r.id, r.evidence, r.probation.Milliseconds())
 }
 
-// Silenced takes the candidates that silence_timeout declares failed. That is a failure, although the token timeout has not passed.
+// Silenced takes a proposal. If silence_timeout explains why a node has failed, that is a failure, although the token timeout has
+// not passed. It counts on all members, also on those that adopt it just before their own timeout.
 func (d *Detector) Silenced(now clock.Instant, candidates, failed []totem.NodeID) {
-	if !d.quorateWithout(candidates, failed) {
-		return
-	}
-	for _, id := range failed {
+	for _, id := range d.Suspicion.lost {
+		if !slices.Contains(failed, id) || !d.quorateWithout(candidates, failed) {
+			continue
+		}
 		r := d.quarantine.record(now, id)
 		r.blame(now, d.Suspicion.since)
 		if r.countFailure(&d.cfg, now, d.Suspicion.since); r.failures > tuning.ToleratedFailures {
