@@ -226,6 +226,13 @@ func (e *Engine) Exit() {
 		e.us.set(ipcmsg.VotequorumNodeLeaving, true)
 		e.sendNodeInfo(e.us)
 	}
+	// The quorum device may vote for another partition as soon as it is disconnected, while the other services still run.
+	if e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
+		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, false)
+		if e.weigh(e.around); e.notice.running() {
+			e.announce()
+		}
+	}
 	for _, t := range e.config {
 		e.api.DB().Untrack(t)
 	}

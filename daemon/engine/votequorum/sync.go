@@ -97,10 +97,10 @@ func (e *Engine) SyncAbort() {}
 // window of the five before them ends just then.
 //
 // So the count waits for the end of a synchronisation, and is dropped if that is cut short. It does not wait if the votes of
-// all are known and enough.
+// all are known and enough, but is then repeated at the end, because a member's report from before its own count undoes it.
 func (e *Engine) lastManStandingExpired() {
-	e.lmsDue = e.syncing && !e.CRules && !(e.lmsCounts && e.allCounted())
-	if e.lmsDue {
+	e.lmsDue = e.syncing && !e.CRules
+	if e.lmsDue && !(e.lmsCounts && e.allCounted()) {
 		return
 	}
 	if e.quorate {
