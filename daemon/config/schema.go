@@ -177,8 +177,8 @@ var Schema = []Key{
 		can stall the others without limit. Setting off on all nodes ends a current quarantine. Upstream ignores the key.`},
 	{Name: "totem.fail_recv_const", Type: u32, Default: "2500", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations for which a node may miss the same message before it logs "FAILED TO RECEIVE" and
-		leaves the ring. A lower value removes a node that receives the token but no messages sooner; a higher one
-		tolerates longer bursts of loss. It rarely needs changing.`},
+		leaves the ring. With the default, it also waits until delivery has stalled for token + consensus. Another value
+		applies as it is, so a lower one removes a node that receives the token but no messages sooner. It rarely needs changing.`},
 	{Name: "totem.seqno_unchanged_const", Type: u32, Default: "30", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations without a new message after which the ring counts as idle and the token is held. A
 		higher value keeps the token moving between sparse messages, which avoids the latency of cancelling the hold and

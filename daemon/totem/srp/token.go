@@ -1,6 +1,8 @@
 package srp
 
 import (
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
@@ -81,7 +83,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	sent := early + m.sendNew(t, allowed, first)
 	m.flow.endVisit(t, served+sent)
 	m.order.updateTokenARU(t, previousARU, m.id)
-	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id {
+	if m.order.aruCount > m.cfg.FailRecvConst && t.ARUAddr == m.id && m.cfg.failsToReceiveAfter(m.detector.Stall(m.now)) {
 		m.failToReceive()
 		return true
 	}
@@ -152,6 +154,14 @@ func (m *Machine) passToken(t *wire.Token, forward bool) {
 	if forward {
 		m.stats.OrfTokenTx++
 	}
+}
+
+// defaultFailRecv is upstream's fail_recv_const.
+const defaultFailRecv = 2500
+
+// failsToReceiveAfter keeps the default from evicting a node before the timeouts do. A fast ring counts that far within seconds.
+func (c *Config) failsToReceiveAfter(stall time.Duration) bool {
+	return stall >= c.Token+c.Consensus || c.FailRecvConst != defaultFailRecv || !c.uses(ruleDetector)
 }
 
 // failToReceive leaves a ring in which this node cannot keep up. Unlike in the paper, where the others declare it failed, it
