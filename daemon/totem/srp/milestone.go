@@ -93,10 +93,11 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 	return ended || !first, ended
 }
 
-// noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it waits
-// for something other than the ring.
+// noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it may wait
+// for a quorum device or provider.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
-	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst)
+	waitsForVote := m.cfg.Quorum == nil || !m.cfg.Quorum.Yields()
+	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst) && (!m.waitingTransAck || waitsForVote)
 	m.flow.confirm(m.Safe(), t.ARUAddr != 0 && m.cfg.usesSlices() && m.besideC())
 	var progress, recovered bool
 	if !m.waitingTransAck {
