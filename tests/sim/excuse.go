@@ -26,6 +26,8 @@ func (c *Cluster) causedByC(property string, nodes []uint32) bool {
 	}
 	// last_man_standing counts members that have not reported their votes, and the others adopt the result.
 	breaks := brokenByC[property] || (property == "votes" || property == "wait-for-all") && c.Plan.LastManStandingMs > 0
+	// Its own report from before the quorum device has voted takes that vote away for a moment.
+	breaks = breaks || property == "steady-quorum" && c.Plan.DeviceVotes > 0
 	return breaks && slices.ContainsFunc(nodes, func(id uint32) bool { return slices.Contains(c.Plan.CRules, int(id)) })
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
+	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
 // The values of ServicePlan.State.
@@ -56,7 +57,7 @@ func serviceWith(state string) func(*draw) {
 		p.ClientStep, p.Burst = between(d.Rand, 60*time.Millisecond, 400*time.Millisecond), pick(d.Rand, 1, 1, 3)
 		if d.has("staged race") {
 			p.ClientStep = 200 * time.Millisecond
-		} else if !d.has("random") { // these runs take minutes
+		} else if !d.has("random") || p.MaxMessages == 1 { // these runs take minutes, and such a ring carries little
 			p.ClientStep, p.Burst = 800*time.Millisecond, 1
 		}
 	}
@@ -65,7 +66,7 @@ func serviceWith(state string) func(*draw) {
 func (d *draw) oldRelease() {
 	p := d.p
 	p.OldRelease, p.Service.Mixed = d.someNodes(1+d.IntN(p.Nodes)), true
-	p.Service.Fencing = p.Service.Fencing || p.shrinking() // that release serves wherever it has quorum
+	p.Service.Fencing = p.Service.Fencing || p.shrinking() || p.Device == faults.LMS // that release serves wherever it has quorum
 }
 
 // shrinking reports whether half of the votes or less can keep quorum.

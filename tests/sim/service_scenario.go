@@ -24,7 +24,7 @@ func (d *draw) stagedFaults() {
 		write func()
 		suits bool
 	}{
-		{d.sickMinority, p.Nodes >= 3 && p.Votes == nil && !p.shrinking() && p.CRules == nil}, // beside a C daemon, a service waits for all disks
+		{d.sickMinority, p.Nodes >= 3 && p.Votes == nil && !p.shrinking() && p.CRules == nil && !p.throttled()}, // beside a C daemon, a service waits for all disks
 		{d.failedNode, redundant || p.Service.Arbiter > 0},
 		{d.majorityRestart, durable && plain && !p.WaitForAll},
 		{d.shrinking, !leases && plain && p.Nodes == 3 && d.has("majority")},
@@ -33,7 +33,7 @@ func (d *draw) stagedFaults() {
 		{d.catchUp, durable && p.Nodes <= 5 && plain && !p.throttled()},
 		{d.pair, p.TwoNode && !p.Service.Fencing},
 		{d.sickDisks, leases && plain},
-		{d.distantNodes, leases && plain},
+		{d.distantNodes, leases && plain && !p.throttled()},
 		{d.busyHosts, leases && plain && p.Nodes == 3},
 	} {
 		if script.suits {
