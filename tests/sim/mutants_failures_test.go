@@ -7,6 +7,8 @@ const (
 	fileClique     = "totem/internal/detector/clique.go"
 	fileHoldDown   = "totem/internal/detector/quarantine.go"
 	fileSuspicion  = "totem/internal/detector/suspicion.go"
+	fileAbandoned  = "totem/internal/detector/abandoned.go"
+	testAbandoned  = "TestAbandonedNodeFollowsTheClockOfTheOthers"
 	fileMembership = "totem/srp/membership.go"
 	fileOrdering   = "totem/srp/ordering.go"
 	fileOldRing    = "totem/srp/oldring.go"
@@ -32,6 +34,14 @@ var failureMutants = []codeMutant{
 
 	{name: "an excluded node is not refused", file: fileClique, by: "TestPartialNetworksSettle", edits: []edit{
 		{"on totem.RingID) bool {\n", "on totem.RingID) bool {\n	if MUTANT {\n		return false\n	}\n"}}},
+	{name: "progress that only this node has seen ends its stall", file: fileAbandoned, in: "totem/internal/detector", by: testAbandoned, edits: []edit{
+		{"to != 0 && since.Sub(to)", "!MUTANT && to != 0 && since.Sub(to)"}}},
+	{name: "the longer stall of a peer is ignored", file: fileAbandoned, in: "totem/internal/detector", by: testAbandoned, edits: []edit{
+		{"if p.report.Stall > 0 &&", "if !MUTANT && p.report.Stall > 0 &&"}}},
+	{name: "a node that a peer needs gives up quorum", file: fileAbandoned, in: "totem/internal/detector", by: testAbandoned, edits: []edit{
+		{"if len(p.unheard) > 0 &&", "if !MUTANT && len(p.unheard) > 0 &&"}}},
+	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{
+		{"if member != nil && member.applied != 0 && now", "if !MUTANT && member != nil && member.applied != 0 && now"}}},
 	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{
 		{"	return slices.Contains(d.quarantine.held, id) ||", "	return !MUTANT && slices.Contains(d.quarantine.held, id) ||"}}},
 	{name: "hold-down ends before the matrix converges", file: fileHoldDown, in: "totem/internal/detector", by: "TestHoldDown", edits: []edit{

@@ -83,8 +83,7 @@ func (c *Controller) Full() bool {
 		c.pacer.duration(c.burst.payload*(c.members-1)) > min(tuning.PacedRotation/time.Duration(c.members), c.pacer.maxDelay/2)
 }
 
-// EndBurst notes that the transport has sent the current burst, if there is one. It reports whether the token should
-// keep rotating, because the search for a rate advances only with retransmissions.
+// EndBurst notes that the transport has sent the current burst, if there is one. It never asks for the token.
 func (c *Controller) EndBurst() (hurry bool) {
 	b := c.burst
 	b.step, b.segmented = c.rate.step, b.segmentable && c.maySegment()
@@ -94,7 +93,7 @@ func (c *Controller) EndBurst() (hurry bool) {
 	if b.segmentable || b.sample {
 		c.tracker.add(b)
 	}
-	return b.retransmits && b.bytes >= tuning.SampleBurst && c.rate.searching()
+	return false
 }
 
 // Bypass makes datagrams leave at once, ahead of those that pacing holds back, until it is turned off.

@@ -27,9 +27,8 @@ type rateControl struct {
 
 	lostBytes int // the mean size of these
 
-	noise     int           // threshold that random loss calls for
-	noiseAt   clock.Instant // when random loss was last seen
-	exhausted bool          // every rate has failed at the highest threshold
+	noise   int           // threshold that random loss calls for
+	noiseAt clock.Instant // when random loss was last seen
 
 	hold    time.Duration // doubles with each failed probe
 	probeAt clock.Instant
@@ -41,24 +40,17 @@ func (r *rateControl) rate() int { return rates[r.step] * megabit }
 
 func (r *rateControl) threshold() int { return max(r.noise, tuning.StandingBursts) }
 
-// searching reports whether further retransmissions may lead to a rate that works. It turns false if no rate does.
-func (r *rateControl) searching() bool {
-	return (r.run > 0 || r.step > 0 && r.delivered == 0) && !r.exhausted
-}
-
 // lost takes a lost burst that was sent at the current rate.
 func (r *rateControl) lost(now clock.Instant, bytes int) {
 	if now.Sub(r.noiseAt) > 2*tuning.LongestHoldDown {
-		r.noise, r.exhausted = 0, false
+		r.noise = 0
 	}
 	r.run++
 	r.lostBytes += (bytes - r.lostBytes) / r.run
 	switch {
 	case r.run < r.threshold():
 	case r.step == len(rates)-1:
-		exhausted := r.noise == tuning.LongestRun
 		r.restart(now, 2*r.threshold()) // no rate helps
-		r.exhausted = exhausted
 	default:
 		if r.probing || r.hold == 0 {
 			r.hold = pathmon.HoldDown().Next(max(r.hold, tuning.FirstHoldDown))
@@ -72,7 +64,7 @@ func (r *rateControl) lost(now clock.Instant, bytes int) {
 func (r *rateControl) arrived(now clock.Instant, bytes int) {
 	if r.run > 0 && bytes+bytes/32 >= r.lostBytes {
 		needed := min(2*r.run+1, tuning.LongestRun)
-		r.run, r.exhausted = 0, false
+		r.run = 0
 		if 3*needed >= r.noise {
 			r.noiseAt = now
 		}

@@ -44,14 +44,3 @@ func TestRateDiscountsRunsOfChance(t *testing.T) {
 		t.Error("the raised threshold does not expire")
 	}
 }
-
-// The search keeps the token rotating. It must end before the default fail_recv_const would exclude a receiver.
-func TestRateSearchEnds(t *testing.T) {
-	var r rateControl
-	for range 2000 {
-		r.lost(epoch, large)
-	}
-	if r.searching() {
-		t.Errorf("still searching: %+v", r)
-	}
-}

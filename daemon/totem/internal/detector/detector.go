@@ -29,8 +29,6 @@ type Config struct {
 	Logf         func(format string, args ...any)
 	// Off makes the detector send nothing and advise nothing, like upstream.
 	Off bool
-
-	probes pathmon.Schedule
 }
 
 // Ring is the last ring that the owner has installed.
@@ -88,8 +86,7 @@ func (d *Detector) Configure(cfg Config) {
 		}
 	}
 	rank, _ := slices.BinarySearch(cfg.Nodes, cfg.Self)
-	cfg.probes = pathmon.NewSchedule(rank, len(cfg.Nodes), cfg.Token, cfg.detection())
-	d.cfg, d.Monitor.Schedule = cfg, cfg.probes
+	d.cfg, d.Monitor.Schedule = cfg, pathmon.NewSchedule(rank, len(cfg.Nodes), cfg.Token, cfg.detection())
 	d.applyTerms()
 }
 

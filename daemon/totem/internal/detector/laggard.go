@@ -15,7 +15,7 @@ func (d *Detector) WatchLaggard(now clock.Instant, id totem.NodeID) bool {
 	if laggard := p.paths.find(id); laggard == nil || laggard.missed == 0 {
 		return false
 	}
-	rounds := max(min(pathmon.Slots-1, int(tuning.LongestWait/2/d.cfg.probes.Interval)), d.cfg.probes.Timeout)
+	rounds := max(min(pathmon.Slots-1, int(tuning.LongestWait/2/d.Monitor.Interval)), d.Monitor.Timeout)
 	var prompt []totem.NodeID
 	for _, path := range p.paths.all {
 		if path.Answered>>rounds != 0 && path.missed|path.Queued == 0 && d.terms.of(path.id) != nil {

@@ -26,7 +26,7 @@ func TestLaggardIsWatchedForALimitedTime(t *testing.T) {
 		d.Members(d.cfg.Nodes, nil)
 		d.progress.paths.find(2).missed = 1
 		if got := d.WatchLaggard(start, 2); got != c.want {
-			t.Errorf("%d nodes, after %v: %t", c.nodes, time.Duration(c.rounds)*d.cfg.probes.Interval, got)
+			t.Errorf("%d nodes, after %v: %t", c.nodes, time.Duration(c.rounds)*d.Monitor.Interval, got)
 		}
 	}
 }

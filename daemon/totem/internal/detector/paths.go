@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/pathmon"
@@ -95,9 +96,9 @@ func (t *paths) begin(m *pathmon.Monitor, nodes []totem.NodeID) {
 
 // excuse keeps a stall from counting against a node, up to its last reply, while there is a likelier cause. Otherwise a short
 // fault during another one, or during a backlog, would end in an eviction.
-func (t *paths) excuse(c *Config, candidates []totem.NodeID) {
-	timeout := c.probes.Timeout
-	tokenTimeout := pathmon.Latest(max(int(c.Token/c.probes.Interval), timeout) + 1)
+func (t *paths) excuse(s pathmon.Schedule, token time.Duration, candidates []totem.NodeID) {
+	timeout := s.Timeout
+	tokenTimeout := pathmon.Latest(max(int(token/s.Interval), timeout) + 1)
 	dead := slices.DeleteFunc(slices.Clone(t.all), func(p *path) bool {
 		return p.Sent&^p.Alive&tokenTimeout != tokenTimeout || !slices.Contains(candidates, p.id)
 	})

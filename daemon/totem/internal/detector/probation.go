@@ -195,7 +195,7 @@ func (d *Detector) review(now clock.Instant) {
 		switch {
 		case p == nil || now.Sub(r.seenAt) > d.cfg.longestProbation():
 			d.Readmit(id, "it is down")
-		case p.worseThan(t.baseline, suspectMargin()) && p.missed&pathmon.Latest(d.cfg.probes.Timeout+1) != 0:
+		case p.worseThan(t.baseline, suspectMargin()) && p.missed&pathmon.Latest(d.Monitor.Timeout+1) != 0:
 			r.until = now.Add(r.probation)
 		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > tuning.ProbeTimeout: // the ring must have recovered first
 			d.Readmit(id, "it responds reliably")

@@ -46,8 +46,8 @@ type progress struct {
 func (c *Config) detection() time.Duration { return c.Token + c.Consensus }
 
 // deadline is the stall after which a culprit fails. By then it has had a round in which to find itself abandoned.
-func (c *Config) deadline() time.Duration {
-	return c.detection() + max(tuning.Grace, tuning.Grace/2+c.probes.Interval*5/4)
+func (d *Detector) deadline() time.Duration {
+	return d.cfg.detection() + max(tuning.Grace, tuning.Grace/2+d.Monitor.Interval*5/4)
 }
 
 // Progress reports that this node has delivered further messages, or that all members have all that there are.
@@ -62,7 +62,7 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 		since = last
 	}
 	if elapsed := since.Sub(p.since); elapsed > 0 {
-		p.tolerated.add(&d.cfg, elapsed, p.since != 0 && !p.idle && elapsed >= tuning.ProbeAfter)
+		p.tolerated.add(elapsed, d.tolerance(), p.since != 0 && !p.idle && elapsed >= tuning.ProbeAfter)
 	}
 	p.at, p.since, p.idle, p.settledAt = now, since, idle, p.recoveredAt
 }
@@ -71,7 +71,7 @@ func (d *Detector) Progress(now clock.Instant, idle bool) {
 func (d *Detector) Recovered(now clock.Instant) {
 	p := &d.progress
 	if outage := now.Sub(p.since); outage > 0 {
-		p.tolerated.add(&d.cfg, outage, true)
+		p.tolerated.add(outage, d.tolerance(), true)
 	}
 	p.since, p.recoveredAt = now, now
 }
@@ -87,7 +87,7 @@ func (d *Detector) stallsAt() clock.Instant {
 	if d.progress.idle {
 		return d.progress.since.Add(max(d.cfg.Token/2, 2*d.cfg.Hold))
 	}
-	return d.progress.since.Add(max(tuning.ProbeAfter, d.cfg.tolerance()-d.progress.tolerated.used))
+	return d.progress.since.Add(max(tuning.ProbeAfter, d.tolerance()-d.progress.tolerated.used))
 }
 
 func (d *Detector) countStall(now clock.Instant) {
@@ -155,7 +155,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 
 // keepProbing continues the probes until all that are remembered now have been replaced.
 func (d *Detector) keepProbing(now clock.Instant) {
-	d.progress.probeUntil = now.Add(pathmon.Slots * d.cfg.probes.Interval)
+	d.progress.probeUntil = now.Add(pathmon.Slots * d.Monitor.Interval)
 }
 
 // judge evaluates the probes so far. lateness is that of this round.
@@ -167,12 +167,12 @@ func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, can
 	if p.delayed <<= 1; lateness > tuning.QueueDelay/5 {
 		p.delayed |= 1
 	}
-	p.paths.excuse(&d.cfg, candidates)
+	p.paths.excuse(d.Monitor.Schedule, d.cfg.Token, candidates)
 	if d.cfg.Echo && !d.allReply(candidates) {
 		p.paths.separateOutages()
 	}
 	overloaded := p.starved != 0 || p.paths.background > 0 && p.delayed != 0
-	p.paths.abstain(d.cfg.probes.Timeout, overloaded, p.culprits)
+	p.paths.abstain(d.Monitor.Timeout, overloaded, p.culprits)
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
@@ -191,7 +191,7 @@ func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, can
 // findPoorPaths compares the paths. While no candidate accounts for a long stall, it also counts queued probes as missed.
 // A starved node does not: on overloaded hosts, some node is always slower than the others by chance.
 func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
-	p, timeout := &d.progress, d.cfg.probes.Timeout
+	p, timeout := &d.progress, d.Monitor.Timeout
 	candidate := func(id totem.NodeID) bool { return slices.Contains(candidates, id) }
 	switch p.paths.compare(timeout, d.quorateWith); {
 	case slices.ContainsFunc(p.paths.poor, func(id totem.NodeID) bool { return candidate(id) && !d.Responds(id) }):
@@ -235,7 +235,7 @@ func (d *Detector) quorateWith(others []totem.NodeID) bool {
 }
 
 func (d *Detector) current(now clock.Instant, p *path) bool {
-	return p.reportedAt != 0 && now.Sub(p.reportedAt) <= time.Duration(d.cfg.probes.Timeout)*d.cfg.probes.Interval
+	return p.reportedAt != 0 && now.Sub(p.reportedAt) <= time.Duration(d.Monitor.Timeout)*d.Monitor.Interval
 }
 
 // confirmed reports whether a quorum finds a node poor. Nodes that send no reports are taken to agree. So two nodes with a
@@ -270,7 +270,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		return nil
 	}
 	stall := now.Sub(p.since)
-	during := pathmon.Latest(int(stall/d.cfg.probes.Interval) + 1 + d.cfg.probes.Timeout) // the probes that became overdue in the stall
+	during := pathmon.Latest(int(stall/d.Monitor.Interval) + 1 + d.Monitor.Timeout) // the probes that became overdue in the stall
 	misses := func(id totem.NodeID) int {
 		if path := p.paths.find(id); path != nil && slices.Contains(candidates, id) {
 			return (path.missed & during).Count()
@@ -294,12 +294,12 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		}
 		r.countFailure(&d.cfg, now, since)
 		// A node that is simply dead needs no quarantine.
-		if overdue && path.Alive&pathmon.Latest(int(d.cfg.Consensus/d.cfg.probes.Interval)) != 0 ||
+		if overdue && path.Alive&pathmon.Latest(int(d.cfg.Consensus/d.Monitor.Interval)) != 0 ||
 			r.failures > tuning.ToleratedFailures && path.failsAfter(&d.Monitor, now, r.failingSince.Add(d.cfg.detection())) {
 			d.impose(now, r, candidates)
 		}
 		failingAt := min(r.blamedAt, cmp.Or(path.reportedAt, now))
-		if overdue && now.Sub(since) >= d.cfg.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) &&
+		if overdue && now.Sub(since) >= d.deadline() && now.Sub(failingAt) >= d.cfg.Consensus && d.hasYielded(now, tokenAt, id) &&
 			d.quorateWithout(candidates, append(failed, id)) {
 			failed = append(failed, id)
 		}
@@ -310,7 +310,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 // hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
 // the rule of abandoned. A node without the extensions keeps quorum for as long as its membership changes fail, so no time proves it.
 func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool {
-	silent := d.progress.paths.find(id).Answered&pathmon.Latest(d.cfg.probes.Timeout+2) == 0
+	silent := d.progress.paths.find(id).Answered&pathmon.Latest(d.Monitor.Timeout+2) == 0
 	return d.Replies(id) && (d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() || silent)
 }
 
@@ -350,7 +350,7 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	}
 	if path := p.paths.find(from); path != nil {
 		path.report, path.reportedAt = *h, now
-		running := pathmon.Latest(int(min(h.Uptime/d.cfg.probes.Interval, pathmon.Slots))) // a daemon does not answer for its predecessor
+		running := pathmon.Latest(int(min(h.Uptime/d.Monitor.Interval, pathmon.Slots))) // a daemon does not answer for its predecessor
 		path.watched, path.Sent, path.missed = path.watched&(running|1), path.Sent&running, path.missed&running
 		if !member {
 			path.report.Quarantined = nil
@@ -376,7 +376,7 @@ func (d *Detector) Culprit(id totem.NodeID) bool { return slices.Contains(d.prog
 // Responds reports whether a node has replied to a recent probe.
 func (d *Detector) Responds(id totem.NodeID) bool {
 	p := d.progress.paths.find(id)
-	return p != nil && p.Answered&pathmon.Latest(d.cfg.probes.Timeout) != 0
+	return p != nil && p.Answered&pathmon.Latest(d.Monitor.Timeout) != 0
 }
 
 // Healthier reports whether node a responds, and clearly better than b in the same rounds. A node that has just joined has had

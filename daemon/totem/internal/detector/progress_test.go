@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
-	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/internal/tuning"
 	"github.com/corosync-go/corosync/daemon/totem"
 )
@@ -67,11 +66,12 @@ func TestStallsThatStartProbes(t *testing.T) {
 func TestProbesAreStaggered(t *testing.T) {
 	for _, size := range []int{3, 10, 11, 64, totem.MaxNodes} {
 		cfg := withShortToken(size)
-		cfg.probes = pathmon.NewSchedule(0, size, cfg.Token, cfg.detection())
+		d := new(Detector)
+		d.Configure(cfg)
 		var all []clock.Instant
 		for _, cfg.Self = range cfg.Nodes {
 			times := roundsInStall(cfg, 4)
-			if delay := times[0].Sub(start) - max(tuning.ProbeAfter, cfg.tolerance()); delay >= cfg.probes.Interval || size <= 10 && delay != 0 {
+			if delay := times[0].Sub(start) - max(tuning.ProbeAfter, d.tolerance()); delay >= d.Monitor.Interval || size <= 10 && delay != 0 {
 				t.Errorf("%d nodes: node %d starts %v late", size, cfg.Self, delay)
 			}
 			all = append(all, times...)

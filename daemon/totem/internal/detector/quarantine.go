@@ -122,7 +122,7 @@ func (d *Detector) followExclusion(now clock.Instant, from totem.NodeID, member,
 			d.cfg.Logf("This node is quarantined by node %d, because it has stalled the cluster. It rejoins once it responds reliably.", from)
 		}
 		q.excludedBy, q.excludedAt = with(q.excludedBy, from), now
-	case now.Sub(q.excludedAt) > time.Duration(tuning.MissedPings)*d.cfg.probes.Interval:
+	case now.Sub(q.excludedAt) > time.Duration(tuning.MissedPings)*d.Monitor.Interval:
 		d.endIsolation()
 	}
 }

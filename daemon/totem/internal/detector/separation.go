@@ -37,7 +37,7 @@ func (d *Detector) SeparatedFromAll() bool { return len(d.cfg.Nodes) == 2 && d.S
 // time on, because another node of this half may end the stall first.
 func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (failed []totem.NodeID) {
 	d.reviewSeparation(now)
-	limit := max(tuning.LongestWait, d.cfg.deadline())
+	limit := max(tuning.LongestWait, d.deadline())
 	if !d.cfg.separates() || d.Stall(now) < limit/2 {
 		return nil
 	}

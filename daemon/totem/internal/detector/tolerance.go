@@ -8,8 +8,8 @@ import (
 
 // tolerance is the time that stalls may add up to before probes start. It is 0 up to ten nodes. In a large ring, even a healthy
 // membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
-func (c *Config) tolerance() time.Duration {
-	return max(min(10*c.probes.Interval-time.Second, c.Token/2), 0)
+func (d *Detector) tolerance() time.Duration {
+	return max(min(10*d.Monitor.Interval-time.Second, d.cfg.Token/2), 0)
 }
 
 // tolerated is the account of the stalls that count against the tolerance.
@@ -26,9 +26,9 @@ func (d *Detector) Changed(failed bool) {
 }
 
 // add accounts for the time since the last progress. Starts and announced exits explain a stall, so probes would find nothing.
-func (t *tolerated) add(c *Config, elapsed time.Duration, stalled bool) {
+func (t *tolerated) add(elapsed, tolerance time.Duration, stalled bool) {
 	if stalled && (!t.changed || t.failed) {
-		*t = tolerated{used: min(t.used+elapsed, c.tolerance())}
+		*t = tolerated{used: min(t.used+elapsed, tolerance)}
 	} else {
 		*t = tolerated{used: max(t.used-elapsed/time.Duration(tuning.Forgiveness), 0)}
 	}
