@@ -19,7 +19,9 @@ var srpMutants = []codeMutant{
 	{name: "gaps are not requested", file: fileOrdering, seeds: 100, slow: true, edits: []edit{
 		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
-		{"	if len(m.order.saved) > 0 {\n", "	if !MUTANT && len(m.order.saved) > 0 {\n"}}},
+		{"func (m *Machine) retransmitExpired() {\n", "func (m *Machine) retransmitExpired() {\n	if MUTANT {\n		return\n	}\n"}},
+		also: []codeMutant{{file: "totem/srp/fastretransmit.go", edits: []edit{
+			{"func (m *Machine) fastRetransmit() {\n", "func (m *Machine) fastRetransmit() {\n	if MUTANT {\n		return\n	}\n"}}}}},
 	{name: "aru of the token is its last number", file: fileOrdering, seeds: 20, edits: []edit{
 		{"		t.ARU = o.aru\n", "		t.ARU = o.aru\n		if MUTANT {\n			t.ARU = t.Seq\n		}\n"}}},
 	{name: "aru of the token is not lowered", file: fileOrdering, seeds: 400, slow: true, edits: []edit{
@@ -31,7 +33,7 @@ var srpMutants = []codeMutant{
 	{name: "messages are freed before all have them", file: fileOrdering, seeds: 20, edits: []edit{
 		{"	to := seq.Min(seq.Min(tokenARU, o.lastARU), o.delivered)\n", "	to := seq.Min(seq.Min(tokenARU, o.lastARU), o.delivered)\n	if MUTANT {\n		to = o.delivered\n	}\n"}}},
 	{name: "messages of other rings do not lead to a merge", file: fileDeliver, by: "TestBusyRingsMerge", slow: true, edits: []edit{
-		{"	m.meet(from, ReasonForeignOperational, ReasonForeignGather)\n", "	if !MUTANT {\n		m.meet(from, ReasonForeignOperational, ReasonForeignGather)\n	}\n"}}},
+		{"		m.meet(in.SystemFrom, ", "		if MUTANT {\n			return\n		}\n		m.meet(in.SystemFrom, "}}},
 	{name: "merge detect off", file: fileHold, by: "TestSilentRingsMerge", edits: []edit{
 		{"	m.emit(Output{Kind: Multicast, Loop: true, Frame", "	if MUTANT {\n		return\n	}\n	m.emit(Output{Kind: Multicast, Loop: true, Frame"}}},
 
@@ -44,7 +46,7 @@ var srpMutants = []codeMutant{
 	{name: "the failed are on the commit token", file: fileMembership, seeds: 20, edits: []edit{
 		{"	if len(s.scratch) == 0 ||", "	if MUTANT {\n		s.scratch.set(s.proc)\n	}\n	if len(s.scratch) == 0 ||"}}},
 	{name: "leave is not sent", file: fileGather, by: "TestLeaveIsHeard", edits: []edit{
-		{"	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})\n", "	if !MUTANT {\n		m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})\n	}\n"}}},
+		{"	m.send(0, m.AppendLeave(", "	if MUTANT {\n		return\n	}\n	m.send(0, m.AppendLeave("}}},
 
 	{name: "members on another ring are counted on", file: fileRemaining, in: "totem/srp", by: "TestRemaining", edits: []edit{
 		{"	f.elsewhere.add(from)\n", "	if MUTANT {\n		return\n	}\n	f.elsewhere.add(from)\n"}}},
@@ -64,8 +66,7 @@ var srpMutants = []codeMutant{
 			"order.markRecovered(in.Seq) {\n		r.retrans.count--\n		if MUTANT && r.retrans.count > 0 {\n			r.retrans.count--\n		}\n"}}},
 
 	{name: "transitional configuration left out", file: fileOperational, seeds: 20, edits: []edit{
-		{"	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,\n\t\tAbsence: m.absence()}})\n",
-			"	if !MUTANT {\n		m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{\n			Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,\n\t\tAbsence: m.absence()}})\n	}\n"}}},
+		{"m.recovery.oldHigh))}})\n", "m.recovery.oldHigh))}})\n	if MUTANT {\n		m.outputs = m.outputs[:len(m.outputs)-1]\n	}\n"}}},
 	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, edits: []edit{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
 	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 300, slow: true, edits: []edit{

@@ -71,7 +71,10 @@ func (f *forecast) noteOrigins(c wire.CommitToken, last totem.RingID) {
 
 // absence sums up the evidence as the new ring is installed. A later ring of an outsider or of a restarted daemon is no sign of
 // an eviction, unless this node was paused and so could miss any number of rings.
-func (f *forecast) absence(s *membership, last totem.RingID, leftovers bool) totem.Absence {
+func (f *forecast) absence(c *Config, s *membership, last totem.RingID, leftovers bool) totem.Absence {
+	if !c.uses(ruleForecast) {
+		return totem.Absence{}
+	}
 	a := totem.Absence{Paused: f.paused, Leftovers: leftovers, Evicted: f.company || f.paused && len(f.elsewhere)+len(f.without) > 0}
 	var rings []totem.RingID
 	for _, id := range s.newMemb {
@@ -91,13 +94,6 @@ func (f *forecast) absence(s *membership, last totem.RingID, leftovers bool) tot
 		}
 	}
 	return a
-}
-
-func (m *Machine) absence() totem.Absence {
-	if !m.cfg.uses(ruleForecast) {
-		return totem.Absence{}
-	}
-	return m.forecast.absence(&m.members, m.recovery.oldRing, m.order.delivered.LT(m.recovery.oldHigh))
 }
 
 // withdrawIfOverdue forms a ring alone if the other members can continue without this node. Pacemaker needs a ring to record the

@@ -5,6 +5,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // This file has the changes to the membership's proposal that follow from observations of nodes, and not from their lists.
@@ -60,4 +61,25 @@ func (s *membership) failAccuser(p *proposal, healthier func(a, b totem.NodeID) 
 	}
 	s.fail(p.from)
 	return true
+}
+
+// briefings yields, for the nodes whose votes are needed, a LEAVE of each failed node. They adopt no failures from outside
+// their ring, and would wait for the consensus timeout, which costs quorum.
+func (s *membership) briefings(yield func(totem.NodeID, wire.Join) bool) {
+	for _, id := range s.recalled {
+		for _, failed := range s.failed {
+			if !s.failed.has(id) && !yield(id, wire.Join{SystemFrom: failed, RingSeq: s.ring.Seq, Proc: s.proc, Failed: []totem.NodeID{id, failed}}) {
+				return
+			}
+		}
+	}
+}
+
+// appendDismissal appends the JOIN that makes a node without the extensions withdraw: it adopts the failed list of a member, and
+// forms a ring alone.
+func (s *membership) appendDismissal(dst []byte, self, id totem.NodeID) []byte {
+	j := s.join(self)
+	s.scratch.setMinus(s.proc, nodeSet{id})
+	j.Failed = s.scratch
+	return j.Append(dst)
 }

@@ -74,14 +74,16 @@ func (m *Machine) concede() {
 	}
 }
 
-func (m *Machine) backingOff() bool { return m.now < m.backoff.until && m.members.state == Operational }
+func (b *backoff) active(now clock.Instant, state State) bool {
+	return now < b.until && state == Operational
+}
 
 // avoids reports whether a merge with a node has to wait.
 func (m *Machine) avoids(id totem.NodeID) bool {
-	return m.backingOff() || slices.Contains(m.detector.Separated(), id)
+	return m.backoff.active(m.now, m.members.state) || slices.Contains(m.detector.Separated(), id)
 }
 
 // silent reports whether multicasts stay on this node. Other nodes would start a merge, and wait for this one.
 func (m *Machine) silent() bool {
-	return len(m.members.memb) == 1 && (m.backingOff() || m.detector.SeparatedFromAll())
+	return len(m.members.memb) == 1 && (m.backoff.active(m.now, m.members.state) || m.detector.SeparatedFromAll())
 }

@@ -5,9 +5,6 @@ import "fmt"
 // An assertion takes whether an invariant holds, and the description of its violation.
 type assertion = func(ok bool, what string)
 
-// check panics if an invariant of the machine does not hold. It runs after each input if Config.Check is set.
-func (m *Machine) check() { m.invariants(m.assert) }
-
 // invariants calls assert for the invariants of each mechanism.
 func (m *Machine) invariants(assert assertion) {
 	if !m.started {
@@ -17,11 +14,12 @@ func (m *Machine) invariants(assert assertion) {
 	m.order.check(m.members.state == Operational, assert)
 	m.recovery.check(m.members.state, assert)
 	m.flow.check(m.id, m.members.newMemb, assert)
-	m.checkShortcuts(assert)
+	m.short.check(&m.members, assert)
 	m.detector.Check(m.lastRing(), assert)
 	assert(len(m.outputs) == 0 || len(m.control) < 1<<24, "too many control frames are queued")
 }
 
+// assert panics if an invariant does not hold. It runs after each input if Config.Check is set.
 func (m *Machine) assert(ok bool, what string) {
 	if ok {
 		return

@@ -61,8 +61,7 @@ func (m *Machine) enterCommit() {
 // sendCommitToken sends m.recovery.commit to the next member.
 func (m *Machine) sendCommitToken() {
 	m.stats.MembCommitTokenTx++
-	from := len(m.control)
-	m.control = m.recovery.passCommit(m.control, m.id, m.members.target)
-	m.sendToken(m.control.since(from), true)
+	m.order.saveToken(m.recovery.passCommit(m.control.spare(), m.id, m.members.target))
+	m.sendToken()
 	m.startRetransmit()
 }

@@ -8,19 +8,27 @@ import (
 // controlFrames is the storage of the control frames that the outputs of one input refer to.
 type controlFrames []byte
 
-// since returns the frame that has been appended from an offset on.
-func (b controlFrames) since(from int) []byte { return b[from:len(b):len(b)] }
+// spare returns an empty slice to which the next frame is appended.
+func (b controlFrames) spare() []byte { return b[len(b):] }
 
-// add returns a copy of a frame that lives as long as the outputs do.
+// extension is spare with the start of a frame that upstream ignores.
+func (b controlFrames) extension(self totem.NodeID) []byte {
+	c := wire.NoRing(self)
+	return c.Append(b.spare())
+}
+
+// add keeps a frame for as long as the outputs live. One that has fitted into spare is in its place already.
 func (b *controlFrames) add(frame []byte) []byte {
 	from := len(*b)
 	*b = append(*b, frame...)
-	return b.since(from)
+	return (*b)[from:len(*b):len(*b)]
 }
 
-// beginExtension starts a frame that upstream ignores, and returns its offset.
-func (b *controlFrames) beginExtension(self totem.NodeID) int {
-	from, c := len(*b), wire.NoRing(self)
-	*b = c.Append(*b)
-	return from
+// send emits a control frame to one node, or to all if to is 0.
+func (m *Machine) send(to totem.NodeID, frame []byte) {
+	kind := Unicast
+	if to == 0 {
+		kind = Multicast
+	}
+	m.emit(Output{Kind: kind, To: to, Frame: m.control.add(frame)})
 }

@@ -22,9 +22,13 @@ func (m *Machine) receiveMcast(frame []byte, hurry bool) {
 		if !in.Encapsulated {
 			m.heardOn(in.Ring, in.SystemFrom)
 		}
-		if m.admits(in.SystemFrom, in.Ring) {
-			m.foreignMcast(in.SystemFrom)
+		if !m.admits(in.SystemFrom, in.Ring) {
+			return
 		}
+		if m.members.state == Commit || m.members.state == Recovery {
+			m.dropped()
+		}
+		m.meet(in.SystemFrom, ReasonForeignOperational, ReasonForeignGather)
 		return
 	}
 	if !sentBy(in, m.members.membersOnRing()) {
@@ -98,14 +102,6 @@ func (m *Machine) duplicate(id frameID) {
 	}
 }
 
-// foreignMcast handles a message of another ring: there is somebody to merge with.
-func (m *Machine) foreignMcast(from totem.NodeID) {
-	if m.members.state == Commit || m.members.state == Recovery {
-		m.dropped()
-	}
-	m.meet(from, ReasonForeignOperational, ReasonForeignGather)
-}
-
 // meet looks for a ring together with a node of another one. The reasons are those in OPERATIONAL and in GATHER. A ring that is being
 // formed meets it again when it is operational.
 func (m *Machine) meet(from totem.NodeID, operational, gather Reason) {
@@ -129,7 +125,11 @@ func (m *Machine) deliverTo(end, stable seq.Num) {
 	}
 	confirmed := stable
 	if m.short != nil {
-		confirmed = m.acknowledge()
+		m.short.receipts.Confirm(m.order.safe.all)
+		if to := m.short.receiptDue(&m.order); to != 0 {
+			m.passReceipt(m.id, to, m.order.aru)
+		}
+		confirmed = m.short.confirmed(&m.order, m.id, m.majority)
 	}
 	m.order.deliverInOrder(end, stable, confirmed, m.deliverItem)
 }

@@ -14,8 +14,7 @@ import (
 // This file feeds the failure detector, sends its heartbeats and follows its advice. The advice has only two effects on the
 // membership protocol: a frame of another ring is ignored, or a node is added to the proc or failed set.
 
-func (m *Machine) configureDetector() {
-	c := &m.cfg
+func (c *Config) forDetector(log Logger) detector.Config {
 	var quorate, mayWin func([]totem.NodeID) bool
 	if c.Quorum != nil {
 		quorate = c.Quorum.Majority
@@ -23,11 +22,11 @@ func (m *Machine) configureDetector() {
 	if q, ok := c.Quorum.(tieBreaker); ok {
 		mayWin = q.MayWin
 	}
-	m.detector.Configure(detector.Config{
+	return detector.Config{
 		Self: c.NodeID, Nodes: c.Nodes, Votes: c.Votes, Off: !c.uses(ruleDetector),
 		Join: c.Join, SendJoin: c.SendJoin, Consensus: c.Consensus, Merge: c.Merge, Token: c.Token, Hold: c.Hold,
-		Quorate: quorate, MayWin: mayWin, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: m.log.Warningf,
-	})
+		Quorate: quorate, MayWin: mayWin, Echo: c.Echo, NoQuarantine: c.NoQuarantine, Logf: log.Warningf,
+	}
 }
 
 // lastRing is the ring that this node is on, or was on last.
@@ -60,8 +59,9 @@ func (m *Machine) hear(from totem.NodeID, trailer []byte, foreign bool) {
 	if !m.timers.running(timerCall) {
 		m.scheduleHeartbeat()
 	}
-	if !m.members.memb.has(from) {
-		m.hastenMergeDetect()
+	// Otherwise an idle ring would announce itself to that node only once per token hold.
+	if !m.members.memb.has(from) && m.cfg.Adapt && m.members.isRep(m.id) {
+		m.timers.advance(timerMerge, m.now.Add(m.cfg.Merge))
 	}
 }
 
@@ -83,19 +83,20 @@ func (m *Machine) followClique() {
 	m.detector.Update(m.now, m.lastRing())
 	clique := m.detector.Clique()
 	if m.members.state == Operational && m.detector.CliqueChanged() {
-		m.announceClique(clique)
+		unheard, notice := describeClique(clique)
+		m.emit(Output{Kind: Unheard, Text: unheard})
+		m.emit(Output{Kind: Notice, Text: notice})
 	}
 	if m.members.state == Gather && !m.members.failed.hasAll(clique.Shut) {
 		m.enterGather(ReasonMergeGather)
 	}
 }
 
-func (m *Machine) announceClique(clique *earshot.Apart) {
+// describeClique returns the paths that are missing, or "", and the line for the log.
+func describeClique(clique *earshot.Apart) (unheard, notice string) {
 	const mostPairs = 8
 	if len(clique.Shut) == 0 {
-		m.emit(Output{Kind: Unheard})
-		m.emit(Output{Kind: Notice, Text: "Partial partition resolved: all nodes receive traffic from each other again."})
-		return
+		return "", "Partial partition resolved: all nodes receive traffic from each other again."
 	}
 	var pairs []string
 	for _, p := range clique.Pairs[:min(len(clique.Pairs), mostPairs)] {
@@ -104,9 +105,8 @@ func (m *Machine) announceClique(clique *earshot.Apart) {
 	if more := len(clique.Pairs) - mostPairs; more > 0 {
 		pairs = append(pairs, fmt.Sprintf("and %d more", more))
 	}
-	text := strings.Join(pairs, ", ")
-	m.emit(Output{Kind: Unheard, Text: text})
-	m.emit(Output{Kind: Notice, Text: fmt.Sprintf("Partial partition: %s. Restricting membership to%s.", text, list("", clique.With))})
+	unheard = strings.Join(pairs, ", ")
+	return unheard, fmt.Sprintf("Partial partition: %s. Restricting membership to%s.", unheard, list("", clique.With))
 }
 
 // scheduleHeartbeat starts or stops the heartbeats that fill the connectivity matrix. In GATHER, JOINs replace them.
@@ -126,17 +126,8 @@ func (m *Machine) heartbeatDue() {
 		m.enterGather(ReasonMergeOperational)
 		return
 	}
-	from := m.control.beginExtension(m.id)
-	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
-	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
+	m.send(0, m.detector.AppendReport(m.control.extension(m.id), m.now, m.lastRing()))
 	m.scheduleHeartbeat()
-}
-
-// watchToken restarts silence_timeout at a token.
-func (m *Machine) watchToken() {
-	if s := &m.detector.Suspicion; s.Enabled() {
-		m.timers[timerSilence] = s.Token(m.now)
-	}
 }
 
 // probeMembers runs while the token is overdue or the ring has been given up.
@@ -154,9 +145,7 @@ func (m *Machine) probeMembers() {
 	v := s.Tick(m.now, m.detector.Monitor.Pause, m.scratch, m.members.committing())
 	m.timers[timerSilence] = v.Next
 	if v.Heartbeat != nil && !onlyHeld {
-		from := m.control.beginExtension(m.id)
-		m.control = v.Heartbeat.Append(m.control)
-		m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
+		m.send(0, v.Heartbeat.Append(m.control.extension(m.id)))
 	}
 	if v.Gather && m.members.state == Operational {
 		m.log.Noticef("No token for %d ms: probing all members.", m.now.Sub(m.order.tokenAt).Milliseconds())

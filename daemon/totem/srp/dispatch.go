@@ -47,9 +47,10 @@ func (m *Machine) Step(now clock.Instant, frames [][]byte) int {
 		return len(frames)
 	}
 	for i := 0; i < len(frames); {
-		t, ok := m.typeOf(frames[i])
-		switch {
-		case !ok:
+		h, err := wire.ParseHeader(frames[i])
+		switch t := h.Type; {
+		case err != nil:
+			m.malformed(frames[i], err)
 			i++
 		case t == wire.TypeMcast || t == wire.TypeToken:
 			n, visited := m.segment(frames[i:])
@@ -67,16 +68,6 @@ func (m *Machine) Step(now clock.Instant, frames [][]byte) int {
 	}
 	m.end()
 	return len(frames)
-}
-
-// typeOf checks the header of a frame.
-func (m *Machine) typeOf(frame []byte) (wire.Type, bool) {
-	h, err := wire.ParseHeader(frame)
-	if err != nil {
-		m.malformed(frame, err)
-		return 0, false
-	}
-	return h.Type, true
 }
 
 // segment handles the MCASTs and tokens at the start of frames. It returns how many frames it consumed, and whether it

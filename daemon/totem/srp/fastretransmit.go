@@ -41,13 +41,12 @@ func (m *Machine) startFastRetransmit(first bool) {
 }
 
 func (m *Machine) fastRetransmit() {
-	m.resendToken()
+	m.sendToken()
 	// The representative answers each request with a token, so in a stall those of all members would flood its link.
 	if m.timers.running(timerCancel) && !m.detector.Probing() && !m.members.isRep(m.id) {
-		c, from := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}, len(m.control)
-		m.control = c.Append(m.control)
+		c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
 		m.stats.TokenHoldCancelTx++
-		m.emit(Output{Kind: Unicast, To: m.members.ring.Rep, Frame: m.control.since(from)})
+		m.send(m.members.ring.Rep, c.Append(m.control.spare()))
 	}
 	m.startFastRetransmit(false)
 }

@@ -79,11 +79,11 @@ func (m *Machine) sendJoinDelayed() {
 func (m *Machine) sendJoin() {
 	j := m.members.join(m.id)
 	m.stats.MembJoinTx++
-	from := len(m.control)
-	m.control = j.Append(m.control)
-	m.control = m.detector.AppendReport(m.control, from, m.now, m.lastRing())
-	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control.since(from)})
-	m.briefRecalled()
+	frame := m.detector.AppendReport(j.Append(m.control.spare()), m.now, m.lastRing())
+	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control.add(frame)})
+	for id, leave := range m.members.briefings {
+		m.send(id, leave.Append(m.control.spare()))
+	}
 }
 
 // Leave announces that this node stops. The announcement is all that is left to do.
@@ -98,9 +98,7 @@ func (m *Machine) Leave(now clock.Instant) {
 	}
 	m.log.Debugf("sending join/leave message")
 	m.stats.MembJoinTx++
-	from := len(m.control)
-	m.control = m.AppendLeave(m.control)
-	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
+	m.send(0, m.AppendLeave(m.control.spare()))
 }
 
 // AppendLeave appends the frame that Leave would send now. It changes nothing: a guardian sends the frame if this process dies.

@@ -32,20 +32,10 @@ func (m *Machine) postponeCancel() {
 	m.start(timerCancel, max(tuning.CancelRetry, m.flow.tokenOverdue(m.members.state))+time.Duration(m.rnd.Int63n(int64(tuning.CancelRetry/2))))
 }
 
-// endCancel is called for each token.
-func (m *Machine) endCancel() {
-	m.timers.stop(timerCancel)
-	if m.cfg.Adapt && m.order.lacksDuringHold(m.cfg.SeqnoUnchangedConst) {
-		m.postponeCancel()
-	}
-}
-
 func (m *Machine) sendHoldCancel(again bool) {
 	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
 	m.stats.TokenHoldCancelTx++
-	from := len(m.control)
-	m.control = c.Append(m.control)
-	m.emit(Output{Kind: Multicast, Frame: m.control.since(from), Again: again})
+	m.emit(Output{Kind: Multicast, Frame: m.control.add(c.Append(m.control.spare())), Again: again})
 	// In C the frame comes back and has its effect then. The others see the same, and the message leaves a turn earlier.
 	m.stats.TokenHoldCancelRx++
 	m.holdCancelled()
@@ -108,21 +98,12 @@ func (m *Machine) holdCancelled() {
 	}
 }
 
-// hastenMergeDetect answers a node outside the ring. Otherwise an idle ring would announce itself only once per token hold.
-func (m *Machine) hastenMergeDetect() {
-	if m.cfg.Adapt && m.members.isRep(m.id) {
-		m.timers.advance(timerMerge, m.now.Add(m.cfg.Merge))
-	}
-}
-
 // sendMergeDetect tells nodes of other rings that this one exists.
 func (m *Machine) sendMergeDetect() {
 	d := wire.MergeDetect{Header: wire.Header{NodeID: m.id}, SystemFrom: m.id, Ring: m.members.ring}
 	m.stats.MembMergeDetectTx++
 	m.detector.MergeDetectSent()
-	from := len(m.control)
-	m.control = d.Append(m.control)
-	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control.since(from)})
+	m.emit(Output{Kind: Multicast, Loop: true, Frame: m.control.add(d.Append(m.control.spare()))})
 }
 
 // receiveMergeDetect handles a MERGE_DETECT. One of this node itself is ignored even if the ring has changed meanwhile.

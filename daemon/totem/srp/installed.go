@@ -12,25 +12,9 @@ import (
 // healthy ones reach the next ring from different ones, and their clients see each other leave. So a node that has to
 // abandon a recovery first completes it, if another member has.
 
-// announceInstalled is needed from the first members only. There are two, because one may be the sick node.
-func (m *Machine) announceInstalled() {
-	if m.cfg.Adapt && len(m.members.newMemb) > 2 && m.recovery.installedBy < 2 {
-		m.sendInstalled()
-	}
-}
-
-// repeatInstalled passes an announcement on while the token is missing. A member that has missed it would abandon the recovery
-// that this node completes.
-func (m *Machine) repeatInstalled() {
-	if m.members.state == Recovery && m.recovery.completable() {
-		m.sendInstalled()
-	}
-}
-
+// sendInstalled announces that a member has installed the ring.
 func (m *Machine) sendInstalled() {
-	from := m.control.beginExtension(m.id)
-	m.control = wire.AppendInstalled(m.control, m.members.ring)
-	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
+	m.send(0, wire.AppendInstalled(m.control.extension(m.id), m.members.ring))
 }
 
 // receiveInstalled reports whether a trailer is an announcement.

@@ -83,7 +83,7 @@ func New(cfg Config, rnd *rand.Rand, log Logger, src Source) *Machine {
 	start := seq.New(cfg.StartSeq)
 	m.order, m.members, m.recovery = newOrdering(&m.pool, start), newMembership(), newRecovery(start)
 	m.timers.stopAll()
-	m.configureDetector()
+	m.detector.Configure(m.cfg.forDetector(m.log))
 	if n := cfg.HeartbeatFailuresAllowed; n > 0 {
 		m.heartbeat = time.Duration(n)*cfg.TokenRetransmit + cfg.MaxNetworkDelay
 		if m.heartbeat >= cfg.Token {
@@ -133,7 +133,7 @@ func (m *Machine) end() {
 	m.tellRemaining()
 	m.timers[timerProbe] = m.detector.NextRound(m.now)
 	if m.cfg.Check {
-		m.check()
+		m.invariants(m.assert)
 	}
 }
 
@@ -159,19 +159,7 @@ func (m *Machine) ClearOutputs() {
 }
 
 // InterfaceUp reports that the network can be used.
-func (m *Machine) InterfaceUp(now clock.Instant) { m.interfaceChange(now) }
-
-// InterfaceDown reports that only this node can be reached. A running ring is left to the token timeout, because the interface
-// may return in time.
-func (m *Machine) InterfaceDown(now clock.Instant) {
-	if !m.started {
-		m.interfaceChange(now)
-	} else if m.begin(now) {
-		m.end()
-	}
-}
-
-func (m *Machine) interfaceChange(now clock.Instant) {
+func (m *Machine) InterfaceUp(now clock.Instant) {
 	if !m.begin(now) {
 		return
 	}
@@ -182,6 +170,16 @@ func (m *Machine) interfaceChange(now clock.Instant) {
 	}
 	m.enterGather(ReasonInterfaceChange)
 	m.end()
+}
+
+// InterfaceDown reports that only this node can be reached. A running ring is left to the token timeout, because the interface
+// may return in time.
+func (m *Machine) InterfaceDown(now clock.Instant) {
+	if !m.started {
+		m.InterfaceUp(now)
+	} else if m.begin(now) {
+		m.end()
+	}
 }
 
 // TransAck tells that the application has synchronised: the ordinary queue and assembly set are used again.
@@ -217,7 +215,7 @@ func (m *Machine) Reconfigure(cfg Config) {
 	cfg.Congestion, cfg.Echo, cfg.Shortcuts = old.Congestion, old.Echo, old.Shortcuts
 	cfg.normalize()
 	m.cfg = cfg
-	m.configureDetector()
+	m.detector.Configure(m.cfg.forDetector(m.log))
 }
 
 // Config returns the parameters in use.
@@ -244,7 +242,7 @@ func (m *Machine) Stats(now clock.Instant) Stats {
 	s := m.stats
 	s.FirewallEnabledOrNICFailure = s.ContinuousGather > continuousGatherMax
 	m.visits.fill(&s, now)
-	s.Shortcuts = m.shortcutStats()
+	m.short.describe(&s.Shortcuts, m.members.target)
 	s.Visit, s.Window = m.flow.windows(&m.cfg)
 	s.Limited, s.TokenFirst = m.flow.window.limit, m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	return s

@@ -22,7 +22,7 @@ func (m *Machine) enterOperational() {
 
 	m.emit(Output{Kind: ConfigurationChange, Configuration: &totem.Configuration{
 		Type: totem.TransitionalConfiguration, Ring: m.members.ring, Members: slices.Clone(m.recovery.trans), Left: left,
-		Absence: m.absence()}})
+		Absence: m.forecast.absence(&m.cfg, &m.members, m.recovery.oldRing, m.order.delivered.LT(m.recovery.oldHigh))}})
 	m.deliverTo(m.recovery.oldHigh, m.recovery.oldHigh)
 	// From here on new messages go to the other queue, so that those of the synchronisation come first. What is delivered
 	// still belongs to the old ring, and to the assembly set that was in use there.

@@ -62,7 +62,7 @@ func (m *Machine) probeRound() {
 		// Such a node delivers its own messages without waiting for a majority, so it stays until they have arrived.
 		// Only the token of an installed ring shows that.
 		if m.evicting(id) && m.members.state == Operational && !m.order.aru.LT(m.order.lastSeq) {
-			m.dismiss(id)
+			m.send(id, m.members.appendDismissal(m.control.spare(), m.id, id))
 		}
 	}
 }
@@ -76,10 +76,9 @@ func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags
 	if !m.members.memb.has(to) {
 		h.Ring = m.recovery.oldRing
 	}
-	from := m.control.beginExtension(m.id)
-	m.control = h.Append(m.control)
-	m.control = append(m.control, make([]byte, max(from+wire.HoldCancelLen+size-len(m.control), 0))...)
-	m.emit(Output{Kind: Unicast, Probe: true, To: to, Frame: m.control.since(from)})
+	frame := h.Append(m.control.extension(m.id))
+	frame = append(frame, make([]byte, max(wire.HoldCancelLen+size-len(frame), 0))...)
+	m.emit(Output{Kind: Unicast, Probe: true, To: to, Frame: m.control.add(frame)})
 }
 
 // receiveProbe reports whether a trailer is a probe or its reply.
@@ -99,7 +98,7 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 		m.withdrawn(from)
 	}
 	if from == m.members.target && h.Stall > 0 && m.now.Sub(m.order.tokenAt) > tuning.CancelRetry && m.timers.running(timerRetransmit) {
-		m.resendToken() // the path works now, perhaps only briefly
+		m.sendToken() // the path works now, perhaps only briefly
 	}
 	if !h.Flags.Has(wire.HealthReply) {
 		m.sendProbe(from, h.Round, wire.HealthReply, min(len(trailer), largeProbe))
@@ -149,20 +148,6 @@ func (m *Machine) evicting(id totem.NodeID) bool {
 	return m.members.proc.has(id) && !m.members.failed.has(id) && m.detector.Quarantined(m.now, id)
 }
 
-// dismiss makes a node without the extensions withdraw: it adopts the failed list of a member, and forms a ring alone.
-func (m *Machine) dismiss(id totem.NodeID) {
-	m.scratch.setMinus(m.members.proc, nodeSet{id})
-	j := m.members.join(m.id)
-	j.Failed = m.scratch
-	m.sendJoinTo(id, &j)
-}
-
-func (m *Machine) sendJoinTo(id totem.NodeID, j *wire.Join) {
-	from := len(m.control)
-	m.control = j.Append(m.control)
-	m.emit(Output{Kind: Unicast, To: id, Frame: m.control.since(from)})
-}
-
 // withdrawn takes evidence that a node no longer counts on this one. If it is in quarantine, no timeout needs to pass.
 func (m *Machine) withdrawn(id totem.NodeID) {
 	if m.evicting(id) && !m.recovering() {
@@ -176,19 +161,6 @@ func (m *Machine) keepQuorum() bool {
 	var remaining nodeSet
 	remaining.setMinus(m.members.candidates(), m.detector.Suspicion.Lost())
 	return m.members.recall(m.now, m.detector.Needed(remaining))
-}
-
-// briefRecalled sends the nodes whose votes are needed a LEAVE for each failed node. They adopt no failures from outside
-// their ring, and would wait for the consensus timeout, which costs quorum.
-func (m *Machine) briefRecalled() {
-	for _, id := range m.members.recalled {
-		for _, failed := range m.members.failed {
-			if !m.members.failed.has(id) {
-				j := wire.Join{SystemFrom: failed, RingSeq: m.members.ring.Seq, Proc: m.members.proc, Failed: []totem.NodeID{id, failed}}
-				m.sendJoinTo(id, &j)
-			}
-		}
-	}
 }
 
 // Detection is the state of the failure detector, for monitoring.

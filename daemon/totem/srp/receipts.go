@@ -54,49 +54,39 @@ func (m *Machine) waiveReceipts(t *wire.Token) {
 	}
 }
 
-// confirmedOnArrival reports whether this node and the sender of a message are a majority.
-func (m *Machine) confirmedOnArrival(it *item) bool {
-	m.short.pair = [2]totem.NodeID{m.id, it.source}
-	return it.source != m.id && m.majority(m.short.pair[:])
-}
-
-// acknowledge sends a receipt for the sequenced messages that have arrived in order since its last call. It returns the
-// number up to which no message waits for a majority.
-func (m *Machine) acknowledge() seq.Num {
-	short, aru := m.short, m.order.aru
-	short.receipts.Confirm(m.order.safe.all)
-	var to totem.NodeID
-	for s := seq.Max(short.acknowledged, m.order.delivered).Next(); s.LTE(aru); s = s.Next() {
-		if it := m.order.message(Operational, s); it.sequenced() {
-			to = cmp.Or(short.right.Sequencer(), it.source)
+// receiptDue returns the node that awaits a receipt for the sequenced messages that have arrived in order since its last call, or 0.
+func (s *shortcuts) receiptDue(o *ordering) (to totem.NodeID) {
+	for n := seq.Max(s.acknowledged, o.delivered).Next(); n.LTE(o.aru); n = n.Next() {
+		if it := o.message(Operational, n); it.sequenced() {
+			to = cmp.Or(s.right.Sequencer(), it.source)
 		}
 	}
-	if short.acknowledged = aru; to == m.id {
-		m.countReceipt(m.id, aru)
-	} else if to != 0 {
-		m.sendReceipt(to, aru)
-	}
-	confirmed := seq.Max(short.receipts.Confirmed(), m.order.delivered)
-	for ; confirmed.LT(aru); confirmed = confirmed.Next() {
-		if it := m.order.message(Operational, confirmed.Next()); it.sequenced() && !m.confirmedOnArrival(it) {
+	s.acknowledged = o.aru
+	return to
+}
+
+// confirmed returns the number up to which no message waits for a majority. Node self and the sender of a message may be one.
+func (s *shortcuts) confirmed(o *ordering, self totem.NodeID, majority func([]totem.NodeID) bool) seq.Num {
+	n := seq.Max(s.receipts.Confirmed(), o.delivered)
+	for ; n.LT(o.aru); n = n.Next() {
+		it := o.message(Operational, n.Next())
+		if s.pair = [2]totem.NodeID{self, it.source}; it.sequenced() && (it.source == self || !majority(s.pair[:])) {
 			break
 		}
 	}
-	return confirmed
+	return n
 }
 
-func (m *Machine) countReceipt(from totem.NodeID, s seq.Num) {
-	if r := &m.short.receipts; r.Add(from, s, m.majority) {
-		m.sendReceipt(0, r.Confirmed())
+// passReceipt takes a node's receipt to the node that counts them. That announces the one of a majority to all members.
+func (m *Machine) passReceipt(from, to totem.NodeID, s seq.Num) {
+	r := wire.Receipt{Ring: m.members.ring, Seq: s}
+	if to == m.id {
+		if !m.short.receipts.Add(from, s, m.majority) {
+			return
+		}
+		to, r.Majority, r.Seq = 0, true, m.short.receipts.Confirmed()
 	}
-}
-
-// sendReceipt sends this node's receipt to the sequencer or, if to is 0, that of a majority to all members.
-func (m *Machine) sendReceipt(to totem.NodeID, s seq.Num) {
-	r := wire.Receipt{Ring: m.members.ring, Majority: to == 0, Seq: s}
-	from := m.control.beginExtension(m.id)
-	m.control = r.Append(m.control)
-	m.emit(addressed(to, m.control.since(from)))
+	m.send(to, r.Append(m.control.extension(m.id)))
 }
 
 // receiveReceipt reports whether a trailer is a receipt.
@@ -110,7 +100,7 @@ func (m *Machine) receiveReceipt(from totem.NodeID, trailer []byte, foreign bool
 	case r.Majority:
 		m.short.receipts.Confirm(r.Seq)
 	default:
-		m.countReceipt(from, r.Seq)
+		m.passReceipt(from, m.id, r.Seq)
 	}
 	m.deliver()
 	return true

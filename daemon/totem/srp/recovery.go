@@ -38,8 +38,12 @@ func (m *Machine) recoveryVisit(t *wire.Token) {
 	m.log.Debugf("token retrans flag is %d my set retrans flag%t retrans queue empty %t count %d, aru %v",
 		t.RetransFlg, m.recovery.setRetransFlg, m.recovery.retrans.count == 0, m.recovery.retransFlgCount, t.ARU)
 	m.log.Debugf("install seq %v aru %v high seq received %v", m.recovery.installSeq, m.order.aru, m.order.high)
-	if finished {
-		m.announceInstalled()
-		m.enterOperational()
+	if !finished {
+		return
 	}
+	// Only the first members announce it. There are two, because one may be the sick node.
+	if m.cfg.Adapt && len(m.members.newMemb) > 2 && m.recovery.installedBy < 2 {
+		m.sendInstalled()
+	}
+	m.enterOperational()
 }

@@ -44,23 +44,10 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 	return served
 }
 
-// sendToken sends the token that this node holds on, or, if forward is not set, keeps it; in both cases until a newer one
-// comes it may be sent again.
-func (m *Machine) sendToken(frame []byte, forward bool) {
-	m.order.saveToken(frame)
-	if forward {
-		m.unicast(frame)
-	}
-}
-
-func (m *Machine) unicast(frame []byte) {
-	m.emit(Output{Kind: Unicast, To: m.members.target, Loop: m.members.target == m.id, Frame: frame})
-}
-
-// resendToken sends the last token again, byte by byte.
-func (m *Machine) resendToken() {
-	if len(m.order.saved) > 0 {
-		m.unicast(m.control.add(m.order.saved))
+// sendToken sends the saved token, for the first time or again.
+func (m *Machine) sendToken() {
+	if to := m.members.target; len(m.order.saved) > 0 {
+		m.emit(Output{Kind: Unicast, To: to, Loop: to == m.id, Frame: m.control.add(m.order.saved)})
 	}
 }
 
@@ -71,7 +58,9 @@ func (m *Machine) tokenMissing() {
 	for i := range m.outputs[before:] {
 		m.outputs[before+i].Again = true
 	}
-	m.repeatInstalled()
+	if m.members.state == Recovery && m.recovery.completable() {
+		m.sendInstalled() // a member that has missed it would abandon the recovery that this node completes
+	}
 	if m.cfg.Adapt && m.members.state == Operational && m.hasMessages() && !m.timers.running(timerCancel) {
 		m.postponeCancel()
 	}
@@ -90,7 +79,7 @@ func (m *Machine) retransmitExpired() {
 	if m.members.state == Gather {
 		return
 	}
-	m.resendToken()
+	m.sendToken()
 	m.startRetransmit()
 }
 

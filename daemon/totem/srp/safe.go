@@ -52,7 +52,7 @@ func (m *Machine) DeliverSafe(now clock.Instant) {
 // Glance lets Safe know what a token says that will be handed to Step later.
 func (m *Machine) Glance(token []byte) {
 	t := &m.in.token
-	if m.members.state == Operational && m.parseToken(token) == nil && t.Ring == m.members.ring && !m.routing() {
+	if m.members.state == Operational && m.parseToken(token) == nil && t.Ring == m.members.ring && !routing(&m.in.shortcuts) {
 		m.order.glance(t)
 	}
 }

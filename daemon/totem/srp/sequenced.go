@@ -23,7 +23,7 @@ func (m *Machine) AwaitingSafe() {
 	}
 }
 
-func (m *Machine) lacks(s seq.Num) bool { return m.order.lacks(Operational, s) }
+func (o *ordering) lacksRegular(s seq.Num) bool { return o.lacks(Operational, s) }
 
 // betweenVisits limits the frames from one visit to the next, so that one is left for a retransmission.
 func (c *Config) betweenVisits() uint32 { return uint32(c.MaxMessages) - 1 }
@@ -60,7 +60,7 @@ func (m *Machine) sendPending(again bool) {
 		sender.Withdraw()
 		return
 	case right.Sequencer() == m.id:
-		right.Close(m.lacks)
+		right.Close(m.order.lacksRegular)
 		g, _ := right.Grant(request)
 		m.useGrant(g, m.cfg.betweenVisits())
 	default:
@@ -87,7 +87,7 @@ func (m *Machine) resumeRotation() {
 func (m *Machine) useGrant(g wire.Grant, limit uint32) (used bool) {
 	for i := range min(g.Count, maxGrant) {
 		s := g.First.Add(i)
-		if frames, _ := m.short.sender.Used(); frames >= limit || !m.lacks(s) {
+		if frames, _ := m.short.sender.Used(); frames >= limit || !m.order.lacksRegular(s) {
 			continue
 		}
 		var frame []byte
@@ -115,17 +115,7 @@ func (m *Machine) useGrant(g wire.Grant, limit uint32) (used bool) {
 // sendSequencing sends a request or a grant, with the latest appointment. If to is 0, all members get it.
 func (m *Machine) sendSequencing(to totem.NodeID, request bool, g wire.Grant) {
 	s := wire.Sequencing{Ring: m.members.ring, Request: request, Appointment: m.short.right.Appointment(), Grant: g}
-	from := m.control.beginExtension(m.id)
-	m.control = s.Append(m.control)
-	m.emit(addressed(to, m.control.since(from)))
-}
-
-// addressed returns the output that sends a frame to one member, or to all if to is 0.
-func addressed(to totem.NodeID, frame []byte) Output {
-	if to == 0 {
-		return Output{Kind: Multicast, Frame: frame}
-	}
-	return Output{Kind: Unicast, To: to, Frame: frame}
+	m.send(to, s.Append(m.control.extension(m.id)))
 }
 
 // receiveSequencing reports whether a trailer is a request or a grant.
@@ -137,7 +127,7 @@ func (m *Machine) receiveSequencing(from totem.NodeID, trailer []byte, foreign b
 	if m.short == nil || in.Ring != m.members.ring || !m.members.isFellow(m.id, from) {
 		return true
 	}
-	if in.Grant.Count > maxGrant || !m.plausible(in.Appointment) {
+	if in.Grant.Count > maxGrant || !m.order.plausible(in.Appointment, m.members.memb) {
 		m.dropped()
 		return true
 	}
@@ -155,7 +145,7 @@ func (m *Machine) receiveSequencing(from totem.NodeID, trailer []byte, foreign b
 
 func (m *Machine) serveRequest(in *wire.Sequencing) {
 	right := &m.short.right
-	right.Close(m.lacks)
+	right.Close(m.order.lacksRegular)
 	switch g, moved := right.Grant(in.Grant); {
 	case moved:
 		m.sendSequencing(0, false, g)

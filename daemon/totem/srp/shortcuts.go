@@ -36,12 +36,12 @@ func (m *Machine) parseToken(frame []byte) error {
 }
 
 // plausible is false for an appointment that this protocol cannot have made.
-func (m *Machine) plausible(a wire.Appointment) bool {
-	return a.Node == 0 || m.members.membersOnRing().has(a.Node) && int32(a.Seq.Sub(m.order.aru)) < queueSize
+func (o *ordering) plausible(a wire.Appointment, members nodeSet) bool {
+	return a.Node == 0 || members.has(a.Node) && int32(a.Seq.Sub(o.aru)) < queueSize
 }
 
-// routing reports whether the parsed token may have skipped members since its last visit.
-func (m *Machine) routing() bool { return m.in.shortcuts.Route&wire.Routing != 0 }
+// routing reports whether a token may have skipped members since its last visit.
+func routing(s *wire.Shortcuts) bool { return s.Route&wire.Routing != 0 }
 
 // beginShortcuts begins a visit. It reports whether this node may assign numbers, and the frames that it has sent since
 // the last visit.
@@ -57,7 +57,7 @@ func (m *Machine) beginShortcuts(t *wire.Token) (mayAssign bool, sent uint32) {
 			outstanding: sequencer.NewOutstanding(m.order.safe.all),
 		}
 	}
-	if m.routing() {
+	if routing(s) {
 		m.order.forgetRotation()
 		m.flow.forgetRotation()
 	}
@@ -97,11 +97,11 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (take
 	favourable := short.traffic.Favourable(rotation, &short.route, m.majority) != m.cfg.buggify("sequencer misjudged")
 	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0
 	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer(m.members.memb)
-	terms := m.sequencerTerms(t)
+	terms := m.order.sequencerTerms(t)
 	s.Confirmed = short.receipts.Confirmed()
 	s.Light = 0 // keeps members with release 0.4.0 from appointing a sequencer
 	terms.Wanted = unanimous(&s.Accepting, light, members) && short.capable && favourable
-	short.right.Close(m.lacks)
+	short.right.Close(m.order.lacksRegular)
 	taken = short.right.Depart(t, s, terms, sent > 0)
 	m.capability.passed(t, s, members, m.order.completeTo)
 	return taken
@@ -114,10 +114,10 @@ func (c *Config) allowsSequencer(members nodeSet) bool {
 		(c.Quorum == nil || c.Quorum.Yields() && c.Quorum.Majority(members))
 }
 
-func (m *Machine) sequencerTerms(t *wire.Token) sequencer.Terms {
+func (o *ordering) sequencerTerms(t *wire.Token) sequencer.Terms {
 	terms := sequencer.Terms{Last: t.Seq}
 	const numbers = 2 * MaxVisit // all that a client and its server may send
-	if !m.order.windowFull(t, numbers, MaxWindow) {
+	if !o.windowFull(t, numbers, MaxWindow) {
 		terms.Last = t.Seq.Add(numbers)
 	}
 	return terms
@@ -140,9 +140,8 @@ func (m *Machine) receiveRoundTrip(from totem.NodeID, trailer []byte, foreign bo
 		return false
 	}
 	if !r.Reply && m.members.isFellow(m.id, from) {
-		start, reply := m.control.beginExtension(m.id), wire.RoundTrip{Reply: true, Sent: r.Sent}
-		m.control = reply.Append(m.control)
-		m.emit(addressed(from, m.control.since(start)))
+		reply := wire.RoundTrip{Reply: true, Sent: r.Sent}
+		m.send(from, reply.Append(m.control.extension(m.id)))
 	}
 	return true
 }
@@ -157,18 +156,17 @@ type ShortcutStats struct {
 	Sent uint64
 }
 
-func (m *Machine) shortcutStats() ShortcutStats {
-	s := m.stats.Shortcuts
-	if s.Successor = m.members.target; m.short != nil {
-		s.Supported, s.Sequencer = m.short.capable, m.short.right.Sequencer()
+// describe completes the counters. s may be nil.
+func (s *shortcuts) describe(stats *ShortcutStats, successor totem.NodeID) {
+	if stats.Successor = successor; s != nil {
+		stats.Supported, stats.Sequencer = s.capable, s.right.Sequencer()
 	}
-	return s
 }
 
-func (m *Machine) checkShortcuts(assert assertion) {
-	if m.short != nil {
-		assert(m.members.state == Operational, "the shortcuts have outlasted their ring")
-		m.short.right.Check(m.members.memb, assert)
-		m.short.route.Check(m.members.memb, assert)
+func (s *shortcuts) check(members *membership, assert assertion) {
+	if s != nil {
+		assert(members.state == Operational, "the shortcuts have outlasted their ring")
+		s.right.Check(members.memb, assert)
+		s.route.Check(members.memb, assert)
 	}
 }

@@ -125,9 +125,7 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 		i := bits.TrailingZeros64(uint64(rest))
 		out := wire.Slice{Ring: m.members.ring, Seq: s, Total: total, Index: i, Sent: wanted}
 		out.Data = it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]
-		from := m.control.beginExtension(m.id)
-		m.control = out.Append(m.control)
-		m.emit(Output{Kind: Multicast, Frame: m.control.since(from), Again: it.resent && size == 0})
+		m.emit(Output{Kind: Multicast, Frame: m.control.add(out.Append(m.control.extension(m.id))), Again: it.resent && size == 0})
 		size += len(out.Data)
 	}
 	return size

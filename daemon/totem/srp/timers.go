@@ -124,7 +124,7 @@ func (m *Machine) expire(which timer) {
 		m.deliver()
 	case timerHold:
 		if m.members.state == Operational || m.members.state == Recovery {
-			m.resendToken()
+			m.sendToken()
 		}
 	case timerJoin:
 		if m.members.state == Gather {

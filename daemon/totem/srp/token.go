@@ -30,7 +30,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 		m.stats.RxDuplicate++
 		return false
 	}
-	if a := m.in.shortcuts.Appointment; !m.plausible(a) {
+	if a := m.in.shortcuts.Appointment; !m.order.plausible(a, m.members.membersOnRing()) {
 		m.dropped()
 		return false
 	} else if a.Node != 0 {
@@ -63,10 +63,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	tokenFirst := m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	// A token that overtakes a retransmission makes the next node request the message again.
 	first := forward && len(t.RTR) == 0 && !m.cfg.congestion().Paced() && m.cfg.isBurst(allowed, backlog) && tokenFirst
-	place := 0
-	if first {
-		place = m.placeForToken()
-	}
+	place := len(m.outputs)
 	served := m.serveRequests(t, allowed)
 	allowed -= served
 	missVisits := m.flow.missVisits(&m.cfg, tokenFirst, m.short != nil && m.order.aru.LT(m.short.receipts.Confirmed()))
@@ -101,31 +98,39 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	m.waiveReceipts(t)
 	m.order.passed(t)
 	if first {
-		m.putTokenFirst(place)
+		hoistLast(m.outputs, place)
 	}
 	m.tellTokenFirst()
 	if m.members.state == Operational {
 		m.deliver()
 		m.noteProgress(t, sent)
 	}
-	m.startToken()
-	m.startRetransmit()
-	m.startFastRetransmit(true)
-	m.watchToken()
-	m.endCancel()
-	if rep && m.order.tokenHeld {
-		m.start(timerHold, m.detector.Suspicion.Hold(m.cfg.Hold))
-	}
+	m.restartTimers(forward)
 	m.emit(Output{Kind: TokenSent})
-	m.timers.stop(timerHeartbeat)
-	if forward && m.heartbeat > 0 {
-		m.start(timerHeartbeat, m.heartbeat)
-	}
 	m.followToken(taken)
 	if m.Withholding() && m.order.safe.whole { // all members have the message, and only the token can tell them so
 		m.cancelHold()
 	}
 	return true
+}
+
+// restartTimers ends a visit.
+func (m *Machine) restartTimers(forwarded bool) {
+	m.startToken()
+	m.startRetransmit()
+	m.startFastRetransmit(true)
+	if s := &m.detector.Suspicion; s.Enabled() {
+		m.timers[timerSilence] = s.Token(m.now)
+	}
+	if m.timers.stop(timerCancel); m.cfg.Adapt && m.order.lacksDuringHold(m.cfg.SeqnoUnchangedConst) {
+		m.postponeCancel()
+	}
+	if m.members.isRep(m.id) && m.order.tokenHeld {
+		m.start(timerHold, m.detector.Suspicion.Hold(m.cfg.Hold))
+	}
+	if m.timers.stop(timerHeartbeat); forwarded && m.heartbeat > 0 {
+		m.start(timerHeartbeat, m.heartbeat)
+	}
 }
 
 // detectIdle counts tokens that bring nothing new. They lead to a MERGE_DETECT and to holding the token.
@@ -142,16 +147,15 @@ func (m *Machine) detectIdle(s seq.Num) {
 func (m *Machine) passToken(t *wire.Token, forward bool) {
 	t.NodeID = m.id
 	t.Target = m.members.target
-	from := len(m.control)
-	m.control = t.Append(m.control)
+	frame := t.Append(m.control.spare())
 	if len(t.RTR) > 0 && m.cfg.usesSlices() {
-		m.control = wire.AppendSliceSets(m.control, m.slices.wanted)
+		frame = wire.AppendSliceSets(frame, m.slices.wanted)
 	}
 	if m.short != nil {
-		m.control = m.in.shortcuts.Append(m.control)
+		frame = m.in.shortcuts.Append(frame)
 	}
-	m.sendToken(m.control.since(from), forward)
-	if forward {
+	if m.order.saveToken(frame); forward {
+		m.sendToken()
 		m.stats.OrfTokenTx++
 	}
 }

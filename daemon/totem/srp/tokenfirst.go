@@ -59,9 +59,7 @@ func (m *Machine) tellTokenFirst() {
 	if !m.flow.announcementDue() {
 		return
 	}
-	from := m.control.beginExtension(m.id)
-	m.control = m.detector.Terms().Append(wire.AppendTokenFirst(m.control, m.members.ring))
-	m.emit(Output{Kind: Multicast, Frame: m.control.since(from)})
+	m.send(0, m.detector.Terms().Append(wire.AppendTokenFirst(m.control.extension(m.id), m.members.ring)))
 }
 
 // hearTokenFirst takes note of what a member tells. It returns false if the frame, behind n bytes, says something else.
@@ -76,15 +74,9 @@ func (m *Machine) hearTokenFirst(from totem.NodeID, frame []byte, n int, foreign
 	return ok
 }
 
-// placeForToken keeps a place in the list of outputs, ahead of the messages of this visit.
-func (m *Machine) placeForToken() int {
-	m.emit(Output{})
-	return len(m.outputs) - 1
-}
-
-// putTokenFirst moves the token, the last output, to its place.
-func (m *Machine) putTokenFirst(place int) {
-	last := len(m.outputs) - 1
-	m.outputs[place] = m.outputs[last]
-	m.outputs = m.outputs[:last]
+// hoistLast moves the last output to an earlier place.
+func hoistLast(outputs []Output, place int) {
+	last := outputs[len(outputs)-1]
+	copy(outputs[place+1:], outputs[place:])
+	outputs[place] = last
 }

@@ -16,10 +16,10 @@ import (
 // maxReport is the size of a frame with a connectivity report. It fits into one packet.
 const maxReport = 1200
 
-// AppendReport appends this node's view of the matrix to the frame that starts at dst[frame]. Mostly that is nothing.
-func (d *Detector) AppendReport(dst []byte, frame int, now clock.Instant, ring Ring) []byte {
+// AppendReport appends this node's view of the matrix to a frame. Mostly that is nothing.
+func (d *Detector) AppendReport(frame []byte, now clock.Instant, ring Ring) []byte {
 	d.reports = d.matrix.Report(now, d.reports[:0], ring.ID, ring.Members)
-	return wire.AppendHearings(dst, frame+maxReport, d.reports)
+	return wire.AppendHearings(frame, maxReport, d.reports)
 }
 
 // cliqueDelay is how long an exclusion must be unchanged. The reports of one fault arrive one by one, and heavy loss silences
