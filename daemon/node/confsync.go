@@ -1,10 +1,10 @@
 package node
 
 import (
-	"encoding/binary"
-	"fmt"
 	"time"
 
+	"encoding/binary"
+	"fmt"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/engine/cfg"
 	"github.com/corosync-go/corosync/daemon/icmap"
@@ -45,16 +45,12 @@ func (n *Node) startConfigSync() {
 	if e == nil || err != nil {
 		return
 	}
-	wall := n.env.Wall
-	if wall == nil {
-		wall = time.Now
-	}
 	n.configSync = transaction.New(transaction.Env{
 		Daemon: syncHost{host{n}}, Turns: n.env.Turns, Offload: n.env.Offload, Log: n.env.Logs.Logger("CFG"), Disk: e.Disk,
 		Machine: assess.Machine{
 			Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart, Hazards: e.Hazards, CheckService: e.CheckService,
 		},
-		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: wall, Kept: e.Kept, FencingGap: e.FencingGap,
+		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: n.wall, Kept: e.Kept, FencingGap: e.FencingGap,
 		FenceService: func() bool { return n.db.Has(ipcmsg.FenceKey) },
 	})
 	if t, ok := n.transport.(*knet.Transport); ok {

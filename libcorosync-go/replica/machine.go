@@ -114,6 +114,8 @@ type Machine struct {
 	held  []entry
 	bytes int // of the changes in held
 	old   int
+	// straddles is set if the other entries began in an earlier ring. The C daemon can omit the view that has made others count them.
+	straddles bool
 	// epoch is the last ring with quorum in which this history went on.
 	ring, epoch uint64
 	claimed     bool // this member has told the others that this ring has quorum
@@ -201,7 +203,7 @@ func (m *Machine) View(members, left []Member) {
 
 // regroup ends the session, and has a round begin.
 func (m *Machine) regroup() {
-	m.behind = m.behind && m.old > 0
+	m.behind, m.straddles = m.behind && m.old > 0, false
 	// Those who come now have none of this.
 	for ; m.old < len(m.held); m.old++ {
 		m.stamp = m.stamp.add(&m.held[m.old])
@@ -239,6 +241,7 @@ func (m *Machine) Formed(ring uint64) {
 	if m.plan != nil { // a session belongs to one ring
 		m.regroup()
 	}
+	m.straddles = m.old < len(m.held)
 }
 
 // Freeze says that this member may be in a minority. It applies nothing then. The host calls it

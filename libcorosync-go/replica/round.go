@@ -9,6 +9,9 @@ func (m *Machine) sendReport() {
 	}
 	m.owesReport = false
 	if r := m.own.report(); r != nil {
+		if m.straddles {
+			r.ring = m.previous // makes all members regroup at one place; see negotiate
+		}
 		m.host.Send(r.append(r.stamp.append(message(kindHere, m.nonce, r.epoch))))
 	}
 }

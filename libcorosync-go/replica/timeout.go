@@ -68,7 +68,7 @@ func (m *Machine) skipSuspects() {
 	for _, member := range m.members {
 		if r := m.reports[member]; r == nil && m.peers[member] == suspect {
 			silent = append(silent, member.number())
-		} else if r == nil || !r.is(flagPositions) || r.ring != m.ring {
+		} else if r == nil || !r.is(flagPositions) {
 			return
 		}
 	}
