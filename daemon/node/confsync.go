@@ -1,10 +1,10 @@
 package node
 
 import (
-	"time"
-
 	"encoding/binary"
 	"fmt"
+	"time"
+
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/engine/cfg"
 	"github.com/corosync-go/corosync/daemon/icmap"
