@@ -95,7 +95,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (take
 		short.traffic.Forget()
 	}
 	favourable := short.traffic.Favourable(rotation, &short.route, m.majority) != m.cfg.buggify("sequencer misjudged")
-	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0
+	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0 || m.detector.Queueing()
 	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer(m.members.memb)
 	terms := m.order.sequencerTerms(t)
 	s.Confirmed = short.receipts.Confirmed()

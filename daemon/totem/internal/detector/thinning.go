@@ -14,6 +14,11 @@ import (
 // often meets that queue already.
 func (p *path) slow() bool { return p.Arrived != 0 && p.rtt.Latest > 3*tuning.QueueDelay }
 
+// Queueing reports whether the probes show a queue on some path.
+func (d *Detector) Queueing() bool {
+	return slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return p.slow() || p.Queued.Count() >= suspectMargin() })
+}
+
 // restrained reports whether probes must be few and small: a path has a queue or has yet to show that it has none, and no
 // eviction is near.
 func (d *Detector) restrained(now clock.Instant) bool {
@@ -22,7 +27,7 @@ func (d *Detector) restrained(now clock.Instant) bool {
 	if d.quarantine.active() || d.Stall(now) >= limit || slices.ContainsFunc(paths, urgent) {
 		return false
 	}
-	return slices.ContainsFunc(paths, func(p *path) bool { return p.slow() || p.Queued.Count() >= suspectMargin() || p.Answered == 0 })
+	return d.Queueing() || slices.ContainsFunc(paths, func(p *path) bool { return p.Answered == 0 })
 }
 
 // thin cancels most of this round's probes to nodes that reply slowly.
