@@ -81,7 +81,8 @@ type Step struct {
 	Joined, Left []uint32
 	Frames       int
 	Safe         bool // of a LifeSend
-	// NoToken is how long the token had been absent at a LifeQuorum.
+	// NoToken is, at a LifeQuorum, the longest time for two rotations of the token since the last one. Only the second shows that
+	// the others have received this node's token.
 	NoToken time.Duration
 }
 

@@ -42,7 +42,7 @@ func (c *quorumChecker) early(v *voter, i int) bool {
 	own, total := c.rules.weigh(v.t.Steps[v.told].Nodes)
 	borrowed := c.rules.DeviceVotes > 0 && 2*own <= total-c.rules.DeviceVotes
 	if !borrowed && !c.rules.splits() && !c.rules.Removed && !c.rules.Replaced && !isolated && !c.parted(v, i) && !c.absent(v, i) {
-		c.about(v.t.Node).fail(Steady, []string{v.t.at(v.told), v.t.at(i)}, "quorum is lost after %v without a token, but all are there", v.t.Steps[i].NoToken)
+		c.about(v.t.Node).fail(Steady, []string{v.t.at(v.told), v.t.at(i)}, "quorum is lost with two rotations in %v, but all are there", v.t.Steps[i].NoToken)
 	}
 	return true
 }

@@ -78,13 +78,17 @@ var failureMutants = []codeMutant{
 	{name: "the silent have to wait for consensus", file: fileDetection, by: "TestSimultaneousFailures", edits: []edit{
 		{"	if len(v.Failed) > 0 {", "	if len(v.Failed) > 0 && !MUTANT {"}}},
 	{name: "a short silence is enough", file: fileSuspicion, by: "TestShortPause", edits: []edit{
-		{"if reached(silentFrom.Add(s.timeout)) &&", "if (MUTANT || reached(silentFrom.Add(s.timeout))) &&"}}},
+		{"if reached(max(silentFrom.Add(s.timeout), p.vouchedAt.Add(s.tenths(7)))) &&", "if (MUTANT || reached(max(silentFrom.Add(s.timeout), p.vouchedAt.Add(s.tenths(7))))) &&"}}},
 	{name: "restarts use up the tolerance", file: fileOperational, by: "TestRollingRestartStartsNoProbes", edits: []edit{
 		{"m.detector.Changed(", "m.detector.Changed(MUTANT || "}}},
 	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
 		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{
-		{"|| pause.Since(", "|| !MUTANT && pause.Since("}}},
+		{":= pause.Since(", ":= !MUTANT && pause.Since("}}},
+	{name: "a report that suspects this node keeps its quorum", file: fileSuspicion, by: "TestNodeThatStillReceivesLosesQuorumFirst", edits: []edit{
+		{"; !slices.Contains(s.in.Suspects, s.self) {", "; MUTANT || !slices.Contains(s.in.Suspects, s.self) {"}}},
+	{name: "a delayed token counts as a prompt one", file: fileSuspicion, by: "TestNodeThatStillReceivesLosesQuorumFirst", edits: []edit{
+		{"	s.since, s.lost, s.tokenAt, s.overdueAt,", "	if MUTANT {\n		seenAt = now\n	}\n	s.since, s.lost, s.tokenAt, s.overdueAt,"}}},
 	{name: "C nodes in COMMIT are accused", file: fileSuspicion, in: "totem/internal/detector", by: "TestSuspicion", edits: []edit{
 		{"|| committing &&", "|| !MUTANT && committing &&"}}},
 	{name: "an isolated node keeps its quorum to the end", file: fileRemaining, by: "TestMinorityLosesQuorumFirst", edits: []edit{

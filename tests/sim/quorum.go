@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
@@ -52,7 +54,10 @@ func (w *watcher) event(msg []byte) {
 			if w.notify != nil {
 				w.notify(e)
 			}
-			noToken := w.p.node.Driver().Stats().SRP.TimeSinceTokenLastReceived
+			var noToken time.Duration
+			if w.p.spy != nil {
+				noToken = w.p.spy.rotations.slowest(w.p.turns.Now())
+			}
 			w.record(history.Step{Kind: history.LifeQuorum, Ring: ringOf(e.RingID), Nodes: e.View, Quorate: e.Quorate, NoToken: noToken})
 		}
 	case h.ID == ipcmsg.QuorumEventV1NodeList:
@@ -66,6 +71,26 @@ func (w *watcher) event(msg []byte) {
 	if err != nil {
 		w.p.c.violate("ipc", "%v: quorum event: %v", w.p.h, err)
 	}
+}
+
+// rotations measures how long a node has lacked proof that its token reaches the others: from a visit until the second one after it.
+type rotations struct {
+	last, before clock.Instant // by the node's clock
+	longest      time.Duration
+}
+
+func (r *rotations) visited(at clock.Instant) {
+	if r.before != 0 {
+		r.longest = max(r.longest, at.Sub(r.before))
+	}
+	r.before, r.last = r.last, at
+}
+
+// slowest returns the longest such time since its last call.
+func (r *rotations) slowest(now clock.Instant) time.Duration {
+	longest := max(r.longest, now.Sub(cmp.Or(r.before, now)))
+	r.longest = 0
+	return longest
 }
 
 func ringOf(r ipcmsg.RingID) history.RingID { return history.RingID{Node: r.NodeID, Seq: r.Seq} }

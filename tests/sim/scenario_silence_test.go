@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/lab/fault"
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/clients"
 )
 
 // patient is a cluster with the default timeouts, in which little is said: the representative keeps the token as long as it may.
@@ -133,4 +135,26 @@ func TestShortPauseWhileANodeComes(t *testing.T) {
 			c.noneLost(t, c.hosts[2], from, 4)
 		}
 	})
+}
+
+// Node 3 receives whenever its link is up, but hardly any of its frames arrive. It must not wait for its own silence.
+func TestNodeThatStillReceivesLosesQuorumFirst(t *testing.T) {
+	t.Parallel()
+	var fenced clients.Set
+	for n := range uint64(24) {
+		s := fiveMinutes(n, 3+2*int(n%2), 200, fault.Fault{Kind: fault.Loss, Node: 3, Direction: fault.Outbound, Percent: 90})
+		s.Duration = 15 * time.Second
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Flap, Node: 3, Period: 2400 * time.Millisecond, Down: time.Second + time.Duration(n)*25*time.Millisecond})
+		p := scenarioPlan(s)
+		p.SilenceMs = 2000
+		p.setTokens(20_000) // so that no other timeout evicts it
+		r := New(n, p, Options{LogLevel: -1}).runScenario()
+		fenced |= r.availability.score.Resets.Pacemaker
+		if stale := r.availability.run.StaleQuorum(); stale > 0 || len(r.Violations) > 0 {
+			t.Errorf("seed %d: quorum lasts %v beyond the eviction: %v", n, stale, r.Violations)
+		}
+	}
+	if fenced != clients.SetOf(3) {
+		t.Errorf("Pacemaker fences %v", fenced)
+	}
 }

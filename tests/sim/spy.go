@@ -21,15 +21,16 @@ const spyService = service.ID(60)
 // spy is an engine of the simulation in every daemon. It sees the configuration changes of totem themselves, and the
 // messages of its peers in their order; what no client is shown can so be judged by history.CheckLives.
 type spy struct {
-	p     *proc
-	api   service.API
-	sent  uint64
-	life  *history.Life
-	ring  totem.RingID
-	nodes []totem.NodeID
-	visit visit
-	mcast wire.Mcast
-	token wire.Token
+	p         *proc
+	api       service.API
+	sent      uint64
+	life      *history.Life
+	ring      totem.RingID
+	nodes     []totem.NodeID
+	visit     visit
+	rotations rotations
+	mcast     wire.Mcast
+	token     wire.Token
 
 	// long are the long messages of the present synchronisation, whole those that left completely and were not delivered
 	// yet. piece is how much of a message in several frames has left.
@@ -205,6 +206,7 @@ func (s *spy) count(frame []byte) {
 				return
 			}
 			v.token, v.sent, v.at = t.TokenSeq, true, now
+			s.rotations.visited(s.p.node.Driver().Progress().TokenAt)
 			v.frames, v.next = v.next, 0
 		}
 	}

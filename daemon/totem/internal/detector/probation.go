@@ -39,7 +39,7 @@ type record struct {
 	until     clock.Instant `handover:"until"`
 	seenAt    clock.Instant `handover:"seenAt"` // the last reply during it
 	// evidence is what the probes showed when it began. The log, the status and the incident quote it.
-	evidence string `handover:"-"`
+	evidence string `handover:"evidence,optional"`
 
 	// A rollback to release 0.4.0 requires these.
 	Attempts int           `handover:"attempts"`
@@ -151,10 +151,10 @@ func (d *Detector) impose(now clock.Instant, r *record, candidates []totem.NodeI
 }
 
 // Silenced takes a proposal. If silence_timeout explains why a node has failed, that is a failure, although the token timeout has
-// not passed. It counts on all members, also on those that adopt it just before their own timeout.
+// not passed. It counts on all members, also on those that adopt it just before their own timeout, but not on an evicted node.
 func (d *Detector) Silenced(now clock.Instant, candidates, failed []totem.NodeID) {
 	for _, id := range d.Suspicion.lost {
-		if !slices.Contains(failed, id) || !d.quorateWithout(candidates, failed) {
+		if !slices.Contains(failed, id) || d.inMinority() || !d.quorateWithout(candidates, failed) {
 			continue
 		}
 		r := d.quarantine.record(now, id)

@@ -347,6 +347,7 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 	}
 	if h.Flags.Has(wire.HealthReply) {
 		d.Responded(now, from, h.Round, false)
+		d.Suspicion.replied(now, from)
 	}
 	if path := p.paths.find(from); path != nil {
 		path.report, path.reportedAt = *h, now

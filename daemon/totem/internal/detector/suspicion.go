@@ -18,8 +18,10 @@ import (
 //	    |-- 0.2 --|---- 0.3 ----|---- 0.3 ----|-- 0.2 --|-- 0.2 --|
 //	                        reported        JOINs   presumed lost  failed
 //
-// Members are at most 0.1 apart in this schedule, because that is the longest hold of the token. So an isolated node stops
-// counting the others for its quorum before they continue without it.
+// Members are normally at most 0.1 apart in this schedule, because that is the longest hold of the token. So an isolated node stops
+// counting the others for its quorum before they continue without it. A node may still receive although nobody receives from
+// it, so only a report that does not suspect it keeps a member in its quorum. It does so for 0.6, and nobody who
+// receives that report declares the node failed within 0.7.
 type Suspicion struct {
 	self    totem.NodeID
 	nodes   []totem.NodeID
@@ -28,7 +30,10 @@ type Suspicion struct {
 	// joinLead is how long a node that sends no heartbeats has for its JOIN before it is presumed lost.
 	joinLead time.Duration
 
+	tokenAt   clock.Instant // 0 if unknown
 	overdueAt clock.Instant // of the last token
+	// safeUntil is how long the last token keeps the members in this node's quorum. It is 0 if that is unknown.
+	safeUntil clock.Instant
 	since     clock.Instant // start of the observation; 0 while the token circulates
 	beatAt    clock.Instant // of the next heartbeat
 	checkAt   clock.Instant // when Tick is due
@@ -46,6 +51,8 @@ type peer struct {
 	// reportedAt is the time of its last report, or 0 if it has sent none since the last ring was installed.
 	reportedAt clock.Instant
 	report     wire.Suspicion
+	// clearedAt is its last report that did not suspect this node, and vouchedAt the last one of an observer that did not suspect it.
+	clearedAt, vouchedAt clock.Instant
 	// excused: it sends no heartbeats, and may be in COMMIT, where it sends no JOINs either.
 	excused bool
 }
@@ -63,7 +70,7 @@ type Verdict struct {
 
 func (s *Suspicion) configure(cfg Config, timeout time.Duration, t terms) {
 	if timeout != s.timeout {
-		s.since, s.lost = 0, nil
+		s.since, s.lost, s.tokenAt, s.safeUntil = 0, nil, 0, 0
 	}
 	s.self, s.nodes, s.timeout, s.terms = cfg.Self, cfg.Nodes, timeout, t
 	s.joinLead = min(max(cfg.SendJoin+2*cfg.Join, s.tenths(2)), s.tenths(4))
@@ -83,18 +90,36 @@ func (s *Suspicion) Hold(configured time.Duration) time.Duration {
 }
 
 // Token ends the probing, and returns when Tick is due. Tick may be called earlier, but silence counts only from then.
+//
+// A token that was delayed shows only that the others have seen it since its last visit. They may have been waiting for long.
 func (s *Suspicion) Token(now clock.Instant) clock.Instant {
-	s.since, s.lost, s.overdueAt = 0, s.lost[:0], now.Add(s.tenths(2))
-	return s.overdueAt
+	seenAt := min(now, cmp.Or(s.tokenAt, now).Add(s.tenths(1)))
+	s.since, s.lost, s.tokenAt, s.overdueAt, s.safeUntil = 0, s.lost[:0], now, now.Add(s.tenths(2)), seenAt.Add(s.timeout)
+	s.checkAt = min(s.overdueAt, max(s.safeUntil, now.Add(s.tenths(1))))
+	return s.checkAt
 }
 
 // Probing reports whether Tick has been called since the last token.
 func (s *Suspicion) Probing() bool { return s.since != 0 }
 
+// Next returns when Tick is due while it is probing. A frame can advance that.
+func (s *Suspicion) Next() clock.Instant {
+	if !s.Probing() {
+		return clock.Never
+	}
+	return s.checkAt
+}
+
 // Lost returns the nodes that must not count towards quorum any more.
 func (s *Suspicion) Lost() []totem.NodeID { return s.lost }
 
-func (s *Suspicion) installed() { s.peers = s.peers[:0] }
+// installed keeps only what this node's quorum rests on.
+func (s *Suspicion) installed() {
+	s.peers = slices.DeleteFunc(s.peers, func(p peer) bool { return p.clearedAt == 0 })
+	for i, p := range s.peers {
+		s.peers[i] = peer{id: p.id, clearedAt: p.clearedAt}
+	}
+}
 
 // peer returns the entry of a node, or nil if the table is full.
 func (s *Suspicion) peer(now clock.Instant, id totem.NodeID) *peer {
@@ -114,22 +139,45 @@ func (s *Suspicion) heard(now clock.Instant, from totem.NodeID, trailer []byte, 
 	if !s.Enabled() {
 		return isReport
 	}
-	if p := s.peer(now, from); p != nil {
-		if p.heard, p.excused = now, false; isReport {
-			p.reportedAt, p.report.Observing = now, s.in.Observing
-			p.report.Suspects = append(p.report.Suspects[:0], s.in.Suspects...)
+	p := s.peer(now, from)
+	if p == nil {
+		return isReport
+	}
+	if s.Probing() && slices.Contains(s.own.Suspects, from) { // its quorum depends on the next report
+		s.beatAt, s.checkAt = now, now
+	}
+	if p.heard, p.excused = now, false; !isReport {
+		return false
+	}
+	p.reportedAt, p.report.Observing = now, s.in.Observing
+	if p.report.Suspects = append(p.report.Suspects[:0], s.in.Suspects...); !slices.Contains(s.in.Suspects, s.self) {
+		p.clearedAt = now
+	}
+	for i := range s.peers {
+		if other := &s.peers[i]; p.watchedAt != 0 && !slices.Contains(s.in.Suspects, other.id) {
+			other.vouchedAt = now
 		}
 	}
-	return isReport
+	return true
+}
+
+// replied takes the reply to a probe, which clears this node as a report does. A member sends no reports while it does not apply the
+// timeout, as at the start of a ring with a new member.
+func (s *Suspicion) replied(now clock.Instant, from totem.NodeID) {
+	if p := s.peer(now, from); p != nil {
+		p.clearedAt = now
+	}
 }
 
 func (s *Suspicion) silentSince(p *peer) clock.Instant { return max(p.heard, s.since) }
 
 // Tick judges the watched nodes: the members, or those of the ring being formed. committing says that they have agreed on it.
 func (s *Suspicion) Tick(now clock.Instant, pause pathmon.Pause, watched []totem.NodeID, committing bool) Verdict {
-	if !s.Probing() || pause.Since(s.checkAt) > s.tenths(2) {
-		// A node that was paused has observed nothing.
-		s.since, s.beatAt = max(now, s.overdueAt), now
+	// A node that was paused has observed nothing.
+	if paused := pause.Since(s.checkAt) > s.tenths(2); paused || !s.Probing() {
+		if s.since, s.beatAt = max(now, s.overdueAt), now; paused || s.safeUntil == 0 {
+			s.safeUntil = s.since.Add(s.tenths(8))
+		}
 	}
 	for _, id := range slices.Concat(s.nodes, watched) {
 		s.peer(now, id)
@@ -154,6 +202,10 @@ func (s *Suspicion) Tick(now clock.Instant, pause pathmon.Pause, watched []totem
 			continue
 		}
 		p.watchedAt = cmp.Or(p.watchedAt, now)
+		applies := member != nil && member.applied != 0
+		if applies && reached(max(s.safeUntil, p.clearedAt.Add(s.tenths(6)))) {
+			v.Gather, s.lost = true, append(s.lost, p.id)
+		}
 		silentFrom := max(s.silentSince(p), p.watchedAt)
 		lostAt := silentFrom.Add(s.tenths(8))
 		if p.excused || !reached(lostAt.Add(-s.joinLead)) {
@@ -163,11 +215,11 @@ func (s *Suspicion) Tick(now clock.Instant, pause pathmon.Pause, watched []totem
 		if refuted {
 			continue
 		}
-		yields := member == nil || member.applied != 0 && member.applied <= s.timeout
-		if v.Gather = v.Gather || yields; reached(lostAt) {
+		yields := member == nil || applies && member.applied <= s.timeout
+		if v.Gather = v.Gather || yields; !applies && reached(lostAt) {
 			s.lost = append(s.lost, p.id)
 		}
-		if reached(silentFrom.Add(s.timeout)) && confirmed && yields {
+		if reached(max(silentFrom.Add(s.timeout), p.vouchedAt.Add(s.tenths(7)))) && confirmed && yields {
 			v.Failed = append(v.Failed, p.id)
 		}
 	}
