@@ -98,10 +98,10 @@ func RunSeeds(first, n uint64, plan func(seed uint64) Plan, workers int, fn func
 				r := done[turn]
 				delete(done, turn)
 				turn++
-				sum.Add(r)
 				if fn != nil {
-					fn(r)
+					fn(r) // it may accept a violation
 				}
+				sum.Add(r)
 				stop = len(sum.Failed) >= 10
 			}
 			mu.Unlock()
