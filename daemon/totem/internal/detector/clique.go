@@ -1,7 +1,6 @@
 package detector
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -25,7 +24,7 @@ func (d *Detector) AppendReport(frame []byte, now clock.Instant, ring Ring) []by
 // cliqueDelay is how long an exclusion must be unchanged. The reports of one fault arrive one by one, and heavy loss silences
 // random paths for a moment. A path that has broken the ring is still confirmed within the consensus timeout.
 func (d *Detector) cliqueDelay() time.Duration {
-	return max(d.cfg.Merge, (min(cmp.Or(d.Terms().Applied, d.cfg.Consensus), d.cfg.Consensus)-d.matrix.Window)/2)
+	return max(d.cfg.Merge, (d.cfg.Consensus-d.matrix.Window)/2)
 }
 
 // Update recomputes the clique. An exclusion takes effect after cliqueDelay, and ends at once. A working majority gives up no
