@@ -126,7 +126,7 @@ func TestSuspicion(t *testing.T) {
 		want       timeline
 	}{
 		"all agree":             {reports: reports{2: agrees, 3: agrees, 4: agrees}, want: usual},
-		"one was stalled":       {reports: reports{2: agrees, 3: agrees, 4: abstains}, want: usual},
+		"one keeps stalling":    {reports: reports{2: agrees, 3: agrees, 4: abstains}, want: timeline{600 * ms, 800 * ms, 0}}, // node 5 counts on it
 		"too few have observed": {reports: reports{2: agrees, 3: abstains, 4: abstains}, want: timeline{600 * ms, 800 * ms, 0}},
 		"one receives from it":  {reports: reports{2: agrees, 3: agrees, 4: denies}},
 		"only C nodes":          {want: usual},
@@ -136,6 +136,38 @@ func TestSuspicion(t *testing.T) {
 		if got := observe(row.reports, row.committing, row.stallAt); got != row.want {
 			t.Errorf("%s: got %v, want %v", name, got, row.want)
 		}
+	}
+}
+
+// Node 4 abstains until 0.5 s, and node 5 counts its vote for 0.6 s more.
+func TestAbstentionDelaysAFailure(t *testing.T) {
+	d, all := newDetector(time.Second, 1, 2, 3, 4, 5), ids{1, 2, 3, 4, 5}
+	for elapsed := time.Duration(0); elapsed <= 1200*ms; elapsed += 100 * ms {
+		for id := totem.NodeID(2); id <= 4; id++ {
+			report := wire.Suspicion{Observing: true, Suspects: ids{5}}
+			if id == 4 && elapsed <= 500*ms {
+				report = wire.Suspicion{}
+			}
+			d.Heard(start.Add(elapsed), id, true, report.Append(nil), false)
+		}
+		if v := d.Suspicion.Tick(start.Add(elapsed), pathmon.Pause{}, all, false); (len(v.Failed) > 0) != (elapsed == 1200*ms) {
+			t.Errorf("after %v, %v have failed", elapsed, v.Failed)
+		}
+	}
+}
+
+// The first input after a pause is a frame of one suspect. The others have had no time to be heard.
+func TestFrameAfterAPauseAccusesNobody(t *testing.T) {
+	d, all := newDetector(time.Second, 1, 2, 3), ids{1, 2, 3}
+	now := start
+	for now < start.Add(500*ms) {
+		now = d.Suspicion.Tick(now, pathmon.Pause{}, all, false).Next
+	}
+	resumed := now.Add(time.Second)
+	d.Running(resumed, now, now)
+	d.Heard(resumed, 2, true, nil, false)
+	if v := d.Suspicion.Tick(resumed, d.Monitor.Pause, all, false); len(v.Failed)+len(d.Suspicion.Lost()) > 0 {
+		t.Errorf("%v have failed, and %v are lost", v.Failed, d.Suspicion.Lost())
 	}
 }
 

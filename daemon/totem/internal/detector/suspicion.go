@@ -144,7 +144,7 @@ func (s *Suspicion) heard(now clock.Instant, from totem.NodeID, trailer []byte, 
 		return isReport
 	}
 	if s.Probing() && slices.Contains(s.own.Suspects, from) { // its quorum depends on the next report
-		s.beatAt, s.checkAt = now, now
+		s.beatAt, s.checkAt = now, min(s.checkAt, now)
 	}
 	if p.heard, p.excused = now, false; !isReport {
 		return false
