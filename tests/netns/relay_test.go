@@ -18,9 +18,10 @@ func TestRelay(t *testing.T) {
 	n1, n2 := c.Node(1), c.Node(2)
 	c.Silence(1, 2)
 	c.Silence(2, 1)
-	relay := c.Node(n1.awaitRelay())
 	n2.awaitRelay()
+	var relay *Node
 	c.Eventually(formTimeout, func() error {
+		relay = c.Node(n1.awaitRelay()) // one that responds late is replaced
 		if out, _ := relay.Try(status, "--check"); !strings.Contains(out, "relaying to n2 through "+relay.Name) {
 			return fmt.Errorf("the status does not name the path:\n%s", out)
 		}

@@ -82,12 +82,12 @@ var failureMutants = []codeMutant{
 	{name: "restarts use up the tolerance", file: fileOperational, by: "TestRollingRestartStartsNoProbes", edits: []edit{
 		{"m.detector.Changed(", "m.detector.Changed(MUTANT || "}}},
 	{name: "one observer is enough", file: fileSuspicion, by: "TestOneObserverIsNotEnough", edits: []edit{
-		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}}},
+		{"	const needed = 2\n", "	const needed = 2\n	if MUTANT {\n		return true, false\n	}\n"}, {"; p.watchedAt != 0 &&", "; !MUTANT && p.watchedAt != 0 &&"}}},
 	{name: "a stalled node accuses", file: fileSuspicion, by: "TestStalledNodesAccuseNobody", edits: []edit{
 		{":= pause.Since(", ":= !MUTANT && pause.Since("}}},
-	{name: "a report that suspects this node keeps its quorum", file: fileSuspicion, by: "TestNodeThatStillReceivesLosesQuorumFirst", edits: []edit{
+	{name: "a report that suspects this node keeps its quorum", file: fileSuspicion, in: "totem/internal/detector", by: "TestMemberCountsWhileItReceives", edits: []edit{
 		{"; !slices.Contains(s.in.Suspects, s.self) {", "; MUTANT || !slices.Contains(s.in.Suspects, s.self) {"}}},
-	{name: "a delayed token counts as a prompt one", file: fileSuspicion, by: "TestNodeThatStillReceivesLosesQuorumFirst", edits: []edit{
+	{name: "a delayed token counts as a prompt one", file: fileSuspicion, in: "totem/internal/detector", by: "TestMemberCountsWhileItReceives", edits: []edit{
 		{"	s.since, s.lost, s.tokenAt, s.overdueAt,", "	if MUTANT {\n		seenAt = now\n	}\n	s.since, s.lost, s.tokenAt, s.overdueAt,"}}},
 	{name: "C nodes in COMMIT are accused", file: fileSuspicion, in: "totem/internal/detector", by: "TestSuspicion", edits: []edit{
 		{"|| committing &&", "|| !MUTANT && committing &&"}}},

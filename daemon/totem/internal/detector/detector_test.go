@@ -156,6 +156,35 @@ func TestAbstentionDelaysAFailure(t *testing.T) {
 	}
 }
 
+// Node 2 keeps sending reports. The last token arrives at the start, after a rotation of some length.
+func TestMemberCountsWhileItReceives(t *testing.T) {
+	for name, row := range map[string]struct {
+		rotation, lostAt time.Duration
+		suspects         ids
+	}{
+		"it receives":          {ms, 0, nil},
+		"it receives nothing":  {ms, 1000 * ms, ids{1}},
+		"the token is delayed": {500 * ms, 600 * ms, ids{1}},
+	} {
+		d, report := newDetector(time.Second, 1, 2), wire.Suspicion{Observing: true, Suspects: row.suspects}
+		d.Members(ids{1, 2}, nil)
+		d.Announced(2, wire.Terms{Offered: time.Second, Applied: time.Second}, true)
+		d.Suspicion.Token(start.Add(-row.rotation))
+		var lostAt time.Duration
+		for now := d.Suspicion.Token(start); now < start.Add(2*time.Second) && lostAt == 0; {
+			d.Heard(now, 2, true, report.Append(nil), false)
+			next := d.Suspicion.Tick(now, pathmon.Pause{}, ids{1, 2}, false).Next
+			if len(d.Suspicion.Lost()) > 0 {
+				lostAt = now.Sub(start)
+			}
+			now = next
+		}
+		if lostAt != row.lostAt {
+			t.Errorf("%s: it stops counting after %v, want %v", name, lostAt, row.lostAt)
+		}
+	}
+}
+
 // The first input after a pause is a frame of one suspect. The others have had no time to be heard.
 func TestFrameAfterAPauseAccusesNobody(t *testing.T) {
 	d, all := newDetector(time.Second, 1, 2, 3), ids{1, 2, 3}
