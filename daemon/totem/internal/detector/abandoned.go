@@ -45,7 +45,12 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	if slices.ContainsFunc(silent, d.backed) || !slices.ContainsFunc(silent, heard) {
 		others = append(d.membersExcept(candidates), silent...)
 	}
-	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.continues(others) {
+	// Nodes that cannot quarantine this one continue only after their timeouts. Until then they may just be pausing.
+	waiting := func(id totem.NodeID) bool {
+		p := d.progress.paths.find(id)
+		return now.Sub(p.reportedAt) < d.cfg.detection() && !slices.Contains(p.report.Poor, d.cfg.Self)
+	}
+	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.continues(others) || !d.cfg.Quorate(others) && slices.ContainsFunc(silent, waiting) {
 		return nil
 	}
 	return silent

@@ -42,7 +42,7 @@ func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (faile
 		return nil
 	}
 	failing := false
-	failed = d.otherHalf(candidates)
+	failed = d.otherHalf(candidates, now.Add(-limit/2))
 	for _, id := range failed {
 		p := d.progress.paths.find(id)
 		p.separatedAt = now
@@ -56,9 +56,10 @@ func (d *Detector) separate(now clock.Instant, candidates []totem.NodeID) (faile
 }
 
 // otherHalf returns the candidates that miss half of their probes, if the rest are healthy and exactly half of the cluster,
-// and one side would keep quorum.
-func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []totem.NodeID) {
-	healthy := []totem.NodeID{d.cfg.Self}
+// and one side would keep quorum. If only theirs would, one of them must have been stalled since before an instant. A pause
+// restarts that time, and nobody gains if healthy nodes yield to pausing ones.
+func (d *Detector) otherHalf(candidates []totem.NodeID, before clock.Instant) (lossy []totem.NodeID) {
+	healthy, stalled := []totem.NodeID{d.cfg.Self}, false
 	for _, p := range d.progress.paths.all {
 		switch {
 		case !slices.Contains(candidates, p.id):
@@ -66,14 +67,16 @@ func (d *Detector) otherHalf(candidates []totem.NodeID) (lossy []totem.NodeID) {
 			return nil // it would keep quorum, and commit what it has sent during the stall
 		case 2*p.misses() >= (p.Sent | 1).Count():
 			lossy = append(lossy, p.id)
+			stalled = stalled || p.reportedAt.Add(-p.report.Stall) <= before
 		case p.misses() < tuning.PoorMargin && p.reliable():
 			healthy = append(healthy, p.id)
 		}
 	}
-	if 2*len(healthy) != len(d.cfg.Nodes) || len(healthy)+len(lossy) != len(candidates) || !d.cfg.MayWin(healthy) && !d.cfg.MayWin(lossy) {
-		return nil
+	halves := 2*len(healthy) == len(d.cfg.Nodes) && len(healthy)+len(lossy) == len(candidates)
+	if halves && (d.cfg.MayWin(healthy) || stalled && d.cfg.MayWin(lossy)) {
+		return lossy
 	}
-	return lossy
+	return nil
 }
 
 // reviewSeparation keeps probing each separated node until it responds well, or is down.
