@@ -17,7 +17,11 @@ const (
 // leaseDuration adds a margin to the timeouts of a membership change. It covers the renewal interval, and the token rotations
 // that form and synchronize the new ring. It grows with the timeouts, because slow networks and busy hosts have long ones.
 func leaseDuration(s Settings) time.Duration {
-	return s.Recovery + s.Arbitration + max(minMargin, s.Recovery/2)
+	margin := s.Recovery / 2
+	if s.Votes != nil && s.Votes.Shrinking && !s.Fencing {
+		margin = s.Recovery * 2 / 3 // a contested ring renews no lease until it has established a session
+	}
+	return s.Recovery + s.Arbitration + max(minMargin, margin)
 }
 
 // lease has the times of this member's lease and of the others'. It implements replica.Leases.
