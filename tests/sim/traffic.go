@@ -130,12 +130,20 @@ func (k *trafficClient) delivered(w clients.Write) {
 	k.record(e)
 }
 
-// finishTrace adds the pauses of the daemon to the trace, and returns it.
+// finishTrace adds the pauses of the daemon and the nodes that have left its ring to the trace, and returns it.
 func (k *trafficClient) finishTrace() clients.Trace {
 	kinds := map[history.StepKind]clients.Kind{history.LifeStands: clients.Paused, history.LifeGoesOn: clients.Resumed}
+	var ring clients.Set
 	for _, step := range k.conn.p.spy.life.Steps {
+		at := time.Duration(step.Time) * time.Microsecond
 		if kind, ok := kinds[step.Kind]; ok {
-			k.trace = append(k.trace, clients.Event{At: time.Duration(step.Time) * time.Microsecond, Kind: kind})
+			k.trace = append(k.trace, clients.Event{At: at, Kind: kind})
+		} else if step.Kind == history.LifeRegular {
+			members := clients.SetOf(step.Nodes...)
+			if left := ring &^ members; left != 0 {
+				k.trace = append(k.trace, clients.Event{At: at, Kind: clients.Excluded, Nodes: left})
+			}
+			ring = members
 		}
 	}
 	slices.SortStableFunc(k.trace, func(a, b clients.Event) int { return cmp.Compare(a.At, b.At) })

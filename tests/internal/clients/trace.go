@@ -17,6 +17,7 @@ const (
 	Inquorate
 	Paused // the daemon stops responding
 	Resumed
+	Excluded // Nodes have left the ring, whether or not clients had seen them in it. Only the simulator records it.
 )
 
 // Write identifies a message that changes replicated state.

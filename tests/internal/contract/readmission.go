@@ -16,19 +16,21 @@ func (c *checker) readmission() {
 		deadline := c.run.From + span.To + readmissionTime(c.s)
 		var waiting clients.Set
 		for _, id := range c.run.All().IDs() {
-			complete, evictions := true, make([]int, c.s.Nodes+1)
+			complete := true
+			// Clients do not see the eviction of a node that has stalled the synchronization ever since it rejoined.
+			evictions := map[clients.Kind][]int{clients.Left: make([]int, c.s.Nodes+1), clients.Excluded: make([]int, c.s.Nodes+1)}
 			for _, e := range c.run.Traces[id-1] {
 				switch {
 				case e.At > deadline:
 				case e.Kind == clients.Quorate || e.Kind == clients.Inquorate:
 					complete = e.Kind == clients.Quorate && e.Nodes == c.run.All()
-				case e.Kind == clients.Left:
+				case evictions[e.Kind] != nil:
 					for _, left := range e.Nodes.IDs() {
-						evictions[left]++
+						evictions[e.Kind][left]++
 					}
 				}
 			}
-			if slices.Max(evictions) > quickReturns {
+			if max(slices.Max(evictions[clients.Left]), slices.Max(evictions[clients.Excluded])) > quickReturns {
 				return
 			}
 			if !complete {
