@@ -232,6 +232,7 @@ type System struct {
 type Quorum struct {
 	Provider string `handover:"Provider"` // "" for none
 	Device   string `handover:"Device"`   // device.model, "" for none
+	TwoNode  bool   `handover:"TwoNode,optional"`
 }
 
 // Votequorum is the provider that is built in.
@@ -491,6 +492,8 @@ func readQuorum(m *icmap.Map) Quorum {
 	var q Quorum
 	q.Provider, _ = m.GetString("quorum.provider")
 	q.Device, _ = m.GetString("quorum.device.model")
+	twoNode, _ := m.GetUint8("quorum.two_node")
+	q.TwoNode = twoNode != 0
 	return q
 }
 

@@ -8,7 +8,10 @@ import (
 )
 
 // Inherit applies the keys that the previous daemon of a live upgrade has stored in m, but may not have known.
-func (c *Config) Inherit(m *icmap.Map) { c.Totem.readSwitches(m, "") }
+func (c *Config) Inherit(m *icmap.Map) {
+	c.Totem.readSwitches(m, "")
+	c.Quorum.TwoNode = readQuorum(m).TwoNode
+}
 
 // isDurableKey matches service.NAME.durable.
 func isDurableKey(key string) bool {

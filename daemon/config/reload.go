@@ -201,7 +201,9 @@ func (c *Candidate) compute(m *icmap.Map, old *Config, log logsys.Logger) (*Conf
 		log.Errorf("The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.", braceconf.Excerpt(s))
 	}
 	next.Nodes = readNodes(m)
-	next.Quorum.Device = readQuorum(m).Device
+	provider := next.Quorum.Provider
+	next.Quorum = readQuorum(m)
+	next.Quorum.Provider = provider
 	if found {
 		next.LocalNo = pos
 	}

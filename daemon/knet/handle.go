@@ -194,7 +194,7 @@ func (h *Handle) applyHosts() {
 			n = &host{handle: h, rx: reassembly.New(&h.pool)}
 		}
 		delete(old, s.ID)
-		n.Host = s
+		n.Host, n.runs.Vetting = s, h.set.Vetting
 		h.byID[s.ID] = n
 		h.hosts = append(h.hosts, n)
 		for i := range n.links {

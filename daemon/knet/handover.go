@@ -23,12 +23,15 @@ func (h *Handle) Hand(s *handover.State, apply func() error) {
 	s.Value("sent", &sent)
 	s.Value("received", &received)
 	s.Value("sequence", &h.out.seq)
-	s.Optional("incarnation", &h.env.Incarnation)
+	tracked := s.Optional("incarnation", &h.env.Incarnation)
 	s.Value("stats", &h.stats)
 	s.Value("own", &h.own)
 	s.Value("mtu", &h.mtu)
 	for _, n := range h.hosts {
 		s.In(fmt.Sprint(n.ID), func(s *handover.State) { n.hand(s) })
+		if !tracked {
+			n.runs.Accepts(h.env.Turns.Now(), 0) // a member needs no vetting
+		}
 	}
 	if !s.Restored() {
 		return

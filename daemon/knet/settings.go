@@ -33,6 +33,8 @@ type Settings struct {
 	Crypto *Crypto
 	// Compression makes messages shorter; the zero value leaves them.
 	Compression Compression
+	// Vetting, if not 0, is how long a daemon must have been the only one with its node ID before it is accepted.
+	Vetting time.Duration
 }
 
 // Host is another node.

@@ -2,7 +2,9 @@ package node
 
 import (
 	"net/netip"
+	"time"
 
+	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/network/incarnation"
 	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/daemon/totem/transport"
@@ -14,6 +16,15 @@ func (n *Node) newIncarnation() incarnation.ID {
 		return 0
 	}
 	return incarnation.New(n.wall(), n.env.Turns.Now())
+}
+
+// vetting returns transport.Settings.Vetting. With two_node, a clone that meets the other node for a moment keeps quorum
+// from then on, as its original does. An original that receives nothing sends at least twice in the time returned.
+func vetting(c *config.Config) time.Duration {
+	if !c.Quorum.TwoNode {
+		return 0
+	}
+	return c.Totem.Token() / 2
 }
 
 // duplicates returns Condition.Duplicates.

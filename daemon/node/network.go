@@ -26,6 +26,7 @@ func settings(c *config.Config) transport.Settings {
 		MTU:           int(t.KnetMTU),
 		MTUInterval:   time.Duration(t.KnetPMTUDIntervalS) * time.Second,
 		FrameMTU:      uint32(frameMTU(c)),
+		Vetting:       vetting(c),
 	}
 	for i := range c.Links {
 		l := &c.Links[i]

@@ -40,6 +40,12 @@ var failureMutants = []codeMutant{
 		{"if p.report.Stall > 0 &&", "if !MUTANT && p.report.Stall > 0 &&"}}},
 	{name: "a node that a peer needs gives up quorum", file: fileAbandoned, in: "totem/internal/detector", by: testAbandoned, edits: []edit{
 		{"if len(p.unheard) > 0 &&", "if !MUTANT && len(p.unheard) > 0 &&"}}},
+	{name: "a node yields to a minority that only pauses", file: fileAbandoned, by: "TestPlans/outvoted-by-a-pausing-node", edits: []edit{
+		{"|| !d.cfg.Quorate(others) &&", "|| !MUTANT && !d.cfg.Quorate(others) &&"}}},
+	{name: "a half separates for one that only pauses", file: "totem/internal/detector/separation.go", by: "TestPlans/outvoted-by-a-pausing-node", edits: []edit{
+		{"stalled = stalled ||", "stalled = MUTANT || stalled ||"}}},
+	{name: "two nodes accept a clone at once", file: "node/incarnation.go", by: "TestPlans/clone-two-node", edits: []edit{
+		{"if !c.Quorum.TwoNode {", "if MUTANT || !c.Quorum.TwoNode {"}}},
 	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{
 		{"if member != nil && member.applied != 0 && now", "if !MUTANT && member != nil && member.applied != 0 && now"}}},
 	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{

@@ -113,14 +113,9 @@ type lockChecker struct {
 	foreignTime clock.Instant
 }
 
-// cloneSplits holds if a fenced node can return to a member's clone, while the member itself keeps quorum without them.
-func (s *services) cloneSplits() exemption {
-	return exemption{s.Plan.Impostor && s.Plan.shrinking(), "a clone takes the address of a member that can keep quorum without a majority"}
-}
-
 func (k *lockChecker) begin(o *ownership) {
 	previous := k.last[o.lock]
-	if k.last[o.lock] = o; previous == nil || k.s.cloneSplits().holds {
+	if k.last[o.lock] = o; previous == nil {
 		return
 	}
 	if overlap := -k.s.since(previous.until); overlap > 0 {

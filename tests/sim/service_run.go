@@ -102,7 +102,7 @@ func (s *services) recordCoverage() {
 	l, lost := &s.ledger, exemption{s.fifo.lost, "C's rules lose a message of the service"}
 	s.applies(checkRecovery, lost, s.excusedAny("ghost", "liveness"))
 	if s.plan.State == stateLeases {
-		s.applies(checkLocks, lost, s.cloneSplits())
+		s.applies(checkLocks, lost)
 	} else {
 		s.applies(checkWrites, lost, exemption{l.diverges, "histories may diverge, so a write need only be set aside"})
 	}

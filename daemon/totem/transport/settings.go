@@ -32,6 +32,8 @@ type Settings struct {
 	MTUInterval time.Duration
 	// FrameMTU is the net_mtu of totem (totem.netmtu less two headers); it is only reported.
 	FrameMTU uint32
+	// Vetting, if not 0, is how long a daemon must have been the only one with its node ID before it is accepted.
+	Vetting time.Duration
 }
 
 // LinkSettings are the parameters of one link.

@@ -44,10 +44,14 @@ type run struct {
 	proved   clock.Instant `handover:"proved,optional"`   // when the last challenge that it responded to was sent
 	leading  clock.Instant `handover:"leading,optional"`  // since when it responds and the current one does not
 	rejected clock.Instant `handover:"rejected,optional"` // since when its packets are dropped
+	offered  clock.Instant `handover:"offered,optional"`  // its last packet that was checked, unlike one from a wrong address
 }
 
 // Peer tracks the incarnations of one node. The zero value accepts the first that it sees.
 type Peer struct {
+	// Vetting, if not 0, is how long all other incarnations must have been silent before a new one is accepted.
+	Vetting time.Duration `handover:"-"`
+
 	current     run           `handover:"current"`
 	rivals      []run         `handover:"rivals,optional"`
 	challenged  clock.Instant `handover:"-"`
@@ -61,17 +65,38 @@ type Peer struct {
 func (p *Peer) Accepts(now clock.Instant, id ID) bool {
 	switch {
 	case id == p.current.id:
-	case id == 0 || p.current.id == 0:
+	case id == 0 || p.unchecked():
 		p.current, p.rivals = run{id: id, first: now}, nil
 	default:
 		r := p.rival(now, id)
-		if p.current.last >= r.first || now.Sub(r.first) < takeover {
+		if r.offered = now; p.current.last >= r.first || now.Sub(r.first) < takeover || !p.vetted(now, r) {
 			return false
 		}
 		p.promote(r) // the node has restarted, and does not receive the challenges
 	}
 	p.current.last = now
 	return true
+}
+
+// unchecked reports whether the next incarnation is accepted at once. After packets without one, it comes from a live upgrade.
+func (p *Peer) unchecked() bool { return p.current.id == 0 && (p.Vetting == 0 || p.current.last != 0) }
+
+// vetted reports whether an incarnation has been the only one for long enough. A response does not show that: an original whose
+// address a clone has taken receives no challenge, but still sends.
+func (p *Peer) vetted(now clock.Instant, r *run) bool {
+	other := p.lastBesides(r)
+	return p.Vetting == 0 || now.Sub(r.first) >= takeover && (other == 0 || now.Sub(other) >= p.Vetting)
+}
+
+// lastBesides returns the last packet of the other incarnations that may be the node.
+func (p *Peer) lastBesides(r *run) clock.Instant {
+	last := p.current.last
+	for i := range p.rivals {
+		if p.Vetting != 0 && p.rivals[i].id != r.id {
+			last = max(last, p.rivals[i].offered)
+		}
+	}
+	return last
 }
 
 // Known reports whether the node's packets carry an incarnation.
@@ -95,7 +120,7 @@ func (p *Peer) Responded(now, sent clock.Instant, id ID) {
 	// Two daemons can both respond, on different links or in turn. The one that was seen first then stays as long as it
 	// runs, because each change stalls the ring.
 	senior := r.first < current.first
-	restarted := current.proved < r.first && current.proved < sent
+	restarted := current.proved < r.first && current.proved < sent && p.vetted(now, r)
 	if senior || restarted || sent.Sub(r.leading) >= takeover && now.Sub(current.last) >= abandoned {
 		p.promote(r)
 	}
@@ -103,7 +128,7 @@ func (p *Peer) Responded(now, sent clock.Instant, id ID) {
 
 // Reject records a dropped packet. It reports whether to send a challenge, and whether to log [Warning].
 func (p *Peer) Reject(now clock.Instant, id ID, from netip.Addr) (challenge, warn bool) {
-	if id == 0 || p.current.id == 0 || id == p.current.id {
+	if id == 0 || p.unchecked() || id == p.current.id {
 		return false, false
 	}
 	r := p.rival(now, id)
@@ -112,7 +137,7 @@ func (p *Peer) Reject(now clock.Instant, id ID, from netip.Addr) (challenge, war
 		r.rejected = now
 	}
 	r.last = now
-	if p.current.last.Sub(r.rejected) >= overlap && now.Sub(p.current.last) < quiet {
+	if other := p.lastBesides(r); other.Sub(r.rejected) >= overlap && now.Sub(other) < quiet {
 		p.duplicate, p.duplicateAt = from, now
 		if warn = p.logged == 0 || now.Sub(p.logged) >= logInterval; warn {
 			p.logged = now

@@ -8,6 +8,48 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 )
 
+func TestVetting(t *testing.T) {
+	const original, clone, remote = 1, 2, 3
+	start, tick := clock.Instant(time.Hour), 250*time.Millisecond
+	// Each incarnation sends from a tick until before another. Only the clone receives challenges.
+	type span struct{ from, to int }
+	for name, c := range map[string]struct {
+		sends     map[ID]span
+		accepted  int // the first tick at which the clone is
+		duplicate bool
+	}{
+		"first contact":               {map[ID]span{clone: {0, 99}}, 4, false},
+		"restart":                     {map[ID]span{original: {0, 10}, clone: {10, 99}}, 15, false},
+		"restart after a long time":   {map[ID]span{original: {0, 10}, clone: {30, 99}}, 34, false},
+		"live upgrade":                {map[ID]span{0: {0, 10}, clone: {10, 99}}, 10, false},
+		"the original is known":       {map[ID]span{original: {0, 50}, clone: {10, 99}}, 55, true},
+		"the clone is seen first":     {map[ID]span{original: {2, 50}, clone: {0, 99}}, 55, true},
+		"a third has another address": {map[ID]span{remote: {0, 99}, clone: {0, 99}}, 4, true},
+	} {
+		p, accepted, duplicate := Peer{Vetting: 6 * tick}, -1, false
+		for n := range 60 {
+			now := start.Add(time.Duration(n) * tick)
+			for id := range ID(remote + 1) {
+				if s := c.sends[id]; n < s.from || n >= s.to {
+					continue
+				}
+				if id == clone {
+					p.Responded(now, now, id)
+				}
+				if id == remote || !p.Accepts(now, id) {
+					p.Reject(now, id, netip.IPv6Loopback())
+				} else if id == clone && accepted < 0 {
+					accepted = n
+				}
+			}
+			duplicate = duplicate || p.Duplicate(now).IsValid()
+		}
+		if accepted != c.accepted || duplicate != c.duplicate {
+			t.Errorf("%s: accepted at tick %d, reported as a duplicate: %t", name, accepted, duplicate)
+		}
+	}
+}
+
 func TestWhichIncarnationCounts(t *testing.T) {
 	const original, other = 1, 2
 	type step struct {

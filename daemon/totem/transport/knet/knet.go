@@ -106,7 +106,7 @@ func (t *Transport) Apply(s transport.Settings) error {
 func settings(s *transport.Settings) (knet.Settings, error) {
 	k := knet.Settings{
 		Node: knet.NodeID(s.Node), Policy: knet.Policy(s.Mode), TOS: s.DSCP << 2, MTU: s.MTU, MTUInterval: s.MTUInterval,
-		Compression: knet.Compression(s.Compression),
+		Compression: knet.Compression(s.Compression), Vetting: s.Vetting,
 	}
 	if s.Crypto.Enabled() {
 		k.Crypto = &knet.Crypto{Cipher: s.Crypto.Cipher, Hash: s.Crypto.Hash, Key: s.Crypto.Key}

@@ -17,8 +17,8 @@ func (b *Base) Hand(s *handover.State, h transport.Handler) {
 	s.Value("rejected bytes", &b.rejectedBytes)
 	s.Optional("incarnation", &b.env.Incarnation)
 	for _, peer := range b.Peers {
-		if from := b.senders[peer.ID]; from != nil {
-			s.Optional(fmt.Sprintf("incarnations %d", peer.ID), &from.runs)
+		if from := b.senders[peer.ID]; from != nil && !s.Optional(fmt.Sprintf("incarnations %d", peer.ID), &from.runs) {
+			from.runs.Accepts(b.env.Turns.Now(), 0) // a member needs no vetting
 		}
 	}
 	if s.Saving() {

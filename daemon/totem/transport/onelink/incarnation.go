@@ -41,6 +41,7 @@ func (b *Base) makeSenders() {
 		if b.senders[id] = old[id]; old[id] == nil {
 			b.senders[id] = &sender{id: id}
 		}
+		b.senders[id].runs.Vetting = b.Settings.Vetting
 	}
 }
 
