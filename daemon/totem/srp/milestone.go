@@ -96,8 +96,8 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 // noteProgress follows a token visit. Clients cannot send during a synchronization, so it counts as a stall unless it may wait
 // for a quorum device or provider.
 func (m *Machine) noteProgress(t *wire.Token, sent uint32) {
-	waitsForVote := m.cfg.Quorum == nil || !m.cfg.Quorum.Yields()
-	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst) && (!m.waitingTransAck || waitsForVote)
+	synchronizing := m.waitingTransAck && m.cfg.Quorum != nil && m.cfg.Quorum.Yields()
+	idle := m.order.idle(t, m.cfg.SeqnoUnchangedConst) && !synchronizing
 	m.flow.confirm(m.Safe(), t.ARUAddr != 0 && m.cfg.usesSlices() && m.besideC())
 	var progress, recovered bool
 	if !m.waitingTransAck {
