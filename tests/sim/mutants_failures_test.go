@@ -44,6 +44,8 @@ var failureMutants = []codeMutant{
 		{"|| !d.cfg.Quorate(others) &&", "|| !MUTANT && !d.cfg.Quorate(others) &&"}}},
 	{name: "a half separates for one that only pauses", file: "totem/internal/detector/separation.go", by: "TestPlans/outvoted-by-a-pausing-node", edits: []edit{
 		{"stalled = stalled ||", "stalled = MUTANT || stalled ||"}}},
+	{name: "an idle C node keeps the others in its recovery", file: fileOldRing, by: "TestPlans/c-installs-early-and-idles", edits: []edit{
+		{"|| r.announced == t.Ring", "|| !MUTANT && r.announced == t.Ring"}}},
 	{name: "two nodes accept a clone at once", file: "node/incarnation.go", by: "TestPlans/clone-two-node", edits: []edit{
 		{"if !c.Quorum.TwoNode {", "if MUTANT || !c.Quorum.TwoNode {"}}},
 	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{

@@ -114,7 +114,11 @@ func (m *Machine) receiveMergeDetect(frame []byte) {
 		return
 	}
 	m.stats.MembMergeDetectRx++
-	if d.Ring == m.members.ring || d.SystemFrom == m.id {
+	if d.Ring == m.members.ring {
+		m.recovery.ringAnnounced(d.Ring)
+		return
+	}
+	if d.SystemFrom == m.id {
 		return
 	}
 	if d.SystemFrom == 0 {

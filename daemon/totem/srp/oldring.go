@@ -9,6 +9,8 @@ import (
 // recoveryState brings the members that come from one old ring to the same set of its messages: section 7 of the paper.
 type recoveryState struct {
 	installedBy int `handover:"-"` // members known to have completed this recovery
+	// announced is the last ring of this node that its representative has announced.
+	announced totem.RingID `handover:"-"`
 
 	// The old ring, as it was when the first COMMIT after OPERATIONAL was entered.
 	oldSaved bool         `handover:"oldSaved"`
@@ -235,10 +237,14 @@ func (r *recoveryState) stuck(c *Config, t *wire.Token, idleRotations int) bool 
 		return false
 	}
 	r.recoveryVisits++
-	// After an abandoned recovery, a C node can install the next ring too early. It then sends new messages, and accepts no old ones.
-	premature := r.retransFlgCount > recoveryStuckRotations && t.ARU.LT(r.installSeq) && r.installSeq.LT(t.Seq)
+	// After an abandoned recovery, a C node can install the next ring too early. It then accepts no old messages, and
+	// sends new ones or announces its idle ring.
+	premature := r.retransFlgCount > recoveryStuckRotations && t.ARU.LT(r.installSeq) && (r.installSeq.LT(t.Seq) || r.announced == t.Ring)
 	return premature || t.RetransFlg != 0 && idleRotations > recoveryStuckRotations || r.recoveryVisits > queueSize+c.FailRecvConst
 }
+
+// ringAnnounced takes a MERGE_DETECT, which only the representative of an installed ring sends.
+func (r *recoveryState) ringAnnounced(ring totem.RingID) { r.announced = ring }
 
 // memberInstalled takes the announcement that another member has completed this recovery.
 func (r *recoveryState) memberInstalled() { r.installedBy++ }
