@@ -175,9 +175,6 @@ var causes = []struct {
 	}},
 	{"partial partition", ipcmsg.CausePartialPartition, false, func(l *incidentLab, n *Node) {
 		peer := l.Node(n.ID%len(l.Nodes) + 1)
-		for _, ours := range l.ours() { // a relay would mask it
-			ours.Exec("corosync-cmapctl", "-s", "totem.knet_relay", "str", "off")
-		}
 		n.DropInbound(DropRule{From: peer.IP(0), Percent: 100})
 		peer.DropInbound(DropRule{From: n.IP(0), Percent: 100})
 		l.ours()[0].WaitLog("A new membership", len(l.ours()[0].ReadLog()), patience)
@@ -229,6 +226,14 @@ var causes = []struct {
 	{"nodelist removal", ipcmsg.CauseAdminRemoval, false, (*incidentLab).removeFromNodelist},
 }
 
+// keysFor turns off the relay, which would mask a partial partition. A change at runtime would apply only a second later.
+func keysFor(cause string) []KV {
+	if cause == ipcmsg.CausePartialPartition {
+		return []KV{{Key: "knet_relay", Value: "off"}}
+	}
+	return nil
+}
+
 func incidentRounds() int {
 	if harness.Has(harness.Long) {
 		return 5
@@ -246,7 +251,7 @@ func TestIncidentCauses(t *testing.T) {
 			}
 			t.Run(transport+"/"+f.name, func(t *testing.T) {
 				t.Parallel()
-				l := newIncidentLab(t, Options{Transport: transport})
+				l := newIncidentLab(t, Options{Transport: transport, Totem: keysFor(f.cause)})
 				for round := range incidentRounds() {
 					f.stage(l, l.Node(3-round%3))
 					l.WaitRing(patience)
@@ -279,7 +284,7 @@ func TestIncidentsBesideUpstream(t *testing.T) {
 		}
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
-			l := newIncidentLab(t, Options{Transport: Knet, Daemons: []Daemon{GoDaemon(t), CDaemon(), GoDaemon(t)}})
+			l := newIncidentLab(t, Options{Transport: Knet, Totem: keysFor(f.cause), Daemons: []Daemon{GoDaemon(t), CDaemon(), GoDaemon(t)}})
 			for _, victim := range []int{3, 2} {
 				if victim == 2 && f.name == "loss" { // staging it reads the victim's history
 					l.Node(2).DropInbound(DropRule{Percent: 70})
