@@ -21,7 +21,7 @@ func (n *Node) newIncarnation() incarnation.ID {
 // vetting returns transport.Settings.Vetting. With two_node, a clone that meets the other node for a moment keeps quorum
 // from then on, as its original does. An original that receives nothing sends at least twice in the time returned.
 func vetting(c *config.Config) time.Duration {
-	if !c.Quorum.TwoNode {
+	if !c.Quorum.TwoNode || len(c.Nodes) > 2 {
 		return 0
 	}
 	return c.Totem.Token() / 2

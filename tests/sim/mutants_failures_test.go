@@ -47,7 +47,7 @@ var failureMutants = []codeMutant{
 	{name: "an idle C node keeps the others in its recovery", file: fileOldRing, by: "TestPlans/c-installs-early-and-idles", edits: []edit{
 		{"|| r.announced == t.Ring", "|| !MUTANT && r.announced == t.Ring"}}},
 	{name: "two nodes accept a clone at once", file: "node/incarnation.go", by: "TestPlans/clone-two-node", edits: []edit{
-		{"if !c.Quorum.TwoNode {", "if MUTANT || !c.Quorum.TwoNode {"}}},
+		{"if !c.Quorum.TwoNode ||", "if MUTANT || !c.Quorum.TwoNode ||"}}},
 	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{
 		{"if member != nil && member.applied != 0 && now", "if !MUTANT && member != nil && member.applied != 0 && now"}}},
 	{name: "no hold-down", file: fileHoldDown, by: "TestSendOnlyCNode", edits: []edit{

@@ -161,6 +161,7 @@ func TestNewNodeIsNotListedEverywhere(t *testing.T) {
 	c.hosts[1].write(old.conf(2))
 	c.Start()
 	c.Clients()
+	c.run(2 * time.Second) // node 2 has two_node, so it accepts no other node at first
 	if !c.runUntil(p.Bound(), c.hosts[1].serves) {
 		t.Fatalf("no ring stands: %s", c.states())
 	}
