@@ -33,7 +33,8 @@ func (s *session) acquire(ctx context.Context, client *lck.Client, r lockRequest
 	defer cancel()
 	for first := true; ; first = false {
 		lock, err := client.TryLock(responding, r.name, r.mode)
-		if errors.Is(err, lck.ErrHeld) && waiting.Err() == nil {
+		held := errors.Is(err, lck.ErrHeld)
+		if held && waiting.Err() == nil {
 			if r.verbose {
 				s.note("Waiting for lock %q.", r.name)
 			}
@@ -41,7 +42,7 @@ func (s *session) acquire(ctx context.Context, client *lck.Client, r lockRequest
 				return nil, lck.ErrHeld
 			}
 		}
-		if waiting.Err() != nil || !isOutage(err, first) {
+		if waiting.Err() != nil || !isOutage(err, first && !held) {
 			return lock, explainLockError(err)
 		}
 		if first {
