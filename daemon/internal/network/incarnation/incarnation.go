@@ -45,6 +45,7 @@ type run struct {
 	leading  clock.Instant `handover:"leading,optional"`  // since when it responds and the current one does not
 	rejected clock.Instant `handover:"rejected,optional"` // since when its packets are dropped
 	offered  clock.Instant `handover:"offered,optional"`  // its last packet that was checked, unlike one from a wrong address
+	steady   clock.Instant `handover:"-"`                 // since when those have arrived without a gap
 }
 
 // Peer tracks the incarnations of one node. The zero value accepts the first that it sees.
@@ -69,6 +70,9 @@ func (p *Peer) Accepts(now clock.Instant, id ID) bool {
 		p.current, p.rivals = run{id: id, first: now}, nil
 	default:
 		r := p.rival(now, id)
+		if r.steady == 0 || now.Sub(r.offered) >= max(p.Vetting, takeover) {
+			r.steady = now
+		}
 		if r.offered = now; p.current.last >= r.first || now.Sub(r.first) < takeover || !p.vetted(now, r) {
 			return false
 		}
@@ -82,10 +86,14 @@ func (p *Peer) Accepts(now clock.Instant, id ID) bool {
 func (p *Peer) unchecked() bool { return p.current.id == 0 && (p.Vetting == 0 || p.current.last != 0) }
 
 // vetted reports whether an incarnation has been the only one for long enough. A response does not show that: an original whose
-// address a clone has taken receives no challenge, but still sends.
+// address a clone has taken receives no challenge, but still sends. The rival of a known duplicate may only be pausing.
 func (p *Peer) vetted(now clock.Instant, r *run) bool {
-	other := p.lastBesides(r)
-	return p.Vetting == 0 || now.Sub(r.first) >= takeover && (other == 0 || now.Sub(other) >= p.Vetting)
+	other, silence := p.lastBesides(r), p.Vetting
+	if other.Sub(r.first) >= overlap {
+		silence = abandoned
+	}
+	steady := r.steady != 0 && now.Sub(r.steady) >= takeover && now.Sub(r.offered) < max(p.Vetting, takeover)
+	return p.Vetting == 0 || steady && (other == 0 || now.Sub(other) >= silence)
 }
 
 // lastBesides returns the last packet of the other incarnations that may be the node.
@@ -120,8 +128,8 @@ func (p *Peer) Responded(now, sent clock.Instant, id ID) {
 	// Two daemons can both respond, on different links or in turn. The one that was seen first then stays as long as it
 	// runs, because each change stalls the ring.
 	senior := r.first < current.first
-	restarted := current.proved < r.first && current.proved < sent && p.vetted(now, r)
-	if senior || restarted || sent.Sub(r.leading) >= takeover && now.Sub(current.last) >= abandoned {
+	restarted := current.proved < r.first && current.proved < sent
+	if senior || (restarted || sent.Sub(r.leading) >= takeover && now.Sub(current.last) >= abandoned) && p.vetted(now, r) {
 		p.promote(r)
 	}
 }

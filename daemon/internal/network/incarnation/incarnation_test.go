@@ -22,12 +22,13 @@ func TestVetting(t *testing.T) {
 		"restart":                     {map[ID]span{original: {0, 10}, clone: {10, 99}}, 15, false},
 		"restart after a long time":   {map[ID]span{original: {0, 10}, clone: {30, 99}}, 34, false},
 		"live upgrade":                {map[ID]span{0: {0, 10}, clone: {10, 99}}, 10, false},
-		"the original is known":       {map[ID]span{original: {0, 50}, clone: {10, 99}}, 55, true},
-		"the clone is seen first":     {map[ID]span{original: {2, 50}, clone: {0, 99}}, 55, true},
+		"the original is known":       {map[ID]span{original: {0, 50}, clone: {10, 999}}, 529, true},
+		"the clone is seen first":     {map[ID]span{original: {2, 50}, clone: {0, 999}}, 529, true},
+		"the original stops at once":  {map[ID]span{original: {2, 8}, clone: {0, 99}}, 13, false},
 		"a third has another address": {map[ID]span{remote: {0, 99}, clone: {0, 99}}, 4, true},
 	} {
 		p, accepted, duplicate := Peer{Vetting: 6 * tick}, -1, false
-		for n := range 60 {
+		for n := range 600 {
 			now := start.Add(time.Duration(n) * tick)
 			for id := range ID(remote + 1) {
 				if s := c.sends[id]; n < s.from || n >= s.to {

@@ -109,7 +109,8 @@ func (d *Detector) NextHeartbeat(now clock.Instant, ring Ring) time.Duration {
 // MergeInterval returns the time until the next MERGE_DETECT. It grows while nothing arrives from outside the ring: if this
 // node only sends, each MERGE_DETECT interrupts the ring of C nodes, which have no quarantine.
 func (d *Detector) MergeInterval(members []totem.NodeID) time.Duration {
-	if d.cfg.Off || !d.matrix.Missing(members) {
+	// The only other node, if it has the extensions, tells this one from a clone by these frames.
+	if d.cfg.Off || !d.matrix.Missing(members) || len(d.cfg.Nodes) == 2 && d.allReply(d.cfg.Nodes) {
 		return d.cfg.Merge
 	}
 	return pathmon.Backoff{First: d.cfg.Merge, Longest: d.cfg.Merge * time.Duration(tuning.MergeBackoff)}.Nth(d.unanswered)

@@ -79,7 +79,7 @@ func (b *Base) screen(now clock.Instant, s *sender, run incarnation.ID, from net
 	}
 	if !s.runs.Accepts(now, run) {
 		b.reject(now, s, run, from)
-		if !isChallenge && len(s.held) < maxHeld {
+		if !isChallenge && len(s.held) < maxHeld && s.runs.Vetting == 0 { // by the end of a vetting, the daemon may have left
 			s.held = append(s.held, bytes.Clone(frame))
 		}
 		return
