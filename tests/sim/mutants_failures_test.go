@@ -46,6 +46,10 @@ var failureMutants = []codeMutant{
 		{"stalled = stalled ||", "stalled = MUTANT || stalled ||"}}},
 	{name: "an idle C node keeps the others in its recovery", file: fileOldRing, by: "TestPlans/c-installs-early-and-idles", edits: []edit{
 		{"|| r.announced == t.Ring", "|| !MUTANT && r.announced == t.Ring"}}},
+	{name: "the LEAVE of a candidate is ignored", file: fileGather, by: "TestCandidateStopsDuringAMerge", edits: []edit{
+		{"m.cfg.uses(ruleCandidateLeaves)", "!MUTANT && m.cfg.uses(ruleCandidateLeaves)"}}},
+	{name: "a crash notification counts as a failed merge", file: fileGather, by: "TestMinorityReadmitsACrashedNode", edits: []edit{
+		{"	m.backoff.departed(leaver)\n", "	if !MUTANT {\n		m.backoff.departed(leaver)\n	}\n"}}},
 	{name: "two nodes accept a clone at once", file: "node/incarnation.go", by: "TestPlans/clone-two-node", edits: []edit{
 		{"if !c.Quorum.TwoNode ||", "if MUTANT || !c.Quorum.TwoNode ||"}}},
 	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{

@@ -25,11 +25,16 @@ type backoff struct {
 
 func (b *backoff) contact(from totem.NodeID) { b.contacted.add(from) }
 
+// departed takes the sender of a LEAVE or crash notification. It will start no further merge.
+func (b *backoff) departed(id totem.NodeID) {
+	b.contacted = slices.DeleteFunc(b.contacted, func(other totem.NodeID) bool { return other == id })
+}
+
 // installing takes the membership just before its new ring is installed. extended reports whether a node has the extensions.
 func (b *backoff) installing(c *Config, now clock.Instant, s *membership, extended func(totem.NodeID) bool) {
 	outside := func(id totem.NodeID) bool { return !s.newMemb.has(id) && !s.leavers.has(id) }
 	b.until, b.evictedAt = 0, 0
-	minority := c.uses(ruleDetector) && c.Quorum != nil && !c.Quorum.Majority(s.newMemb)
+	minority := c.uses(ruleDetector) && c.Quorum != nil && !c.Quorum.Majority(s.newMemb) && !c.twoNode()
 	if minority && c.Quorum.Majority(s.memb) {
 		b.left = backoffs
 	}
@@ -39,6 +44,10 @@ func (b *backoff) installing(c *Config, now clock.Instant, s *membership, extend
 	}
 	b.contacted = b.contacted[:0]
 }
+
+// twoNode reports whether either of two nodes keeps quorum alone. There is then no loss to record, and a silent node could be
+// replaced by its clone.
+func (c *Config) twoNode() bool { return len(c.Nodes) == 2 && !c.QuorumDevice && !c.Quorum.Yields() }
 
 // lostNodes reports whether the new ring lacks a member of the last one, or a candidate.
 func (s *membership) lostNodes() bool { return len(s.failed) > 0 || !s.newMemb.hasAll(s.memb) }

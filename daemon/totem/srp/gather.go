@@ -160,6 +160,7 @@ func (m *Machine) receiveJoin(frame []byte) {
 		m.weighJoin(j, p)
 		m.forecast.admitted(p.from) // last, since it may have begun this GATHER
 	}
+	m.backoff.departed(leaver)
 }
 
 // weighJoin does what a JOIN asks for in each state.
@@ -229,7 +230,8 @@ func (m *Machine) adopt(p *proposal) bool {
 			m.detector.Readmit(id, "another node has admitted it")
 		}
 	}
-	return m.members.merge(m.id, p)
+	grew := m.members.merge(m.id, p)
+	return m.cfg.uses(ruleCandidateLeaves) && m.members.dropLeavingCandidate(p) || grew
 }
 
 // formRing creates the commit token if there is consensus and this node is the lowest of the new ring.

@@ -184,6 +184,16 @@ func (s *membership) merge(self totem.NodeID, p *proposal) bool {
 	return len(s.proc)+len(s.failed) != before
 }
 
+// dropLeavingCandidate applies ruleCandidateLeaves, and reports whether the failed set grew.
+func (s *membership) dropLeavingCandidate(p *proposal) bool {
+	other := func(id totem.NodeID) bool { return id != p.from && !s.memb.has(id) && !s.failed.has(id) }
+	if !p.failed.has(p.from) || !s.proc.has(p.from) || s.failed.has(p.from) || slices.ContainsFunc(s.proc, other) {
+		return false
+	}
+	s.failed.add(p.from)
+	return true
+}
+
 // accusesMembers reports whether merge would make node self give up further members.
 func (s *membership) accusesMembers(self totem.NodeID, p *proposal) bool {
 	return s.isFellow(self, p.from) && !p.failed.has(self) &&

@@ -45,6 +45,9 @@ const (
 	ruleSlices
 	// ruleDistinctRings: a representative skips the ring sequence numbers that its clone could use for other members.
 	ruleDistinctRings
+	// ruleCandidateLeaves: the LEAVE of the only new candidate counts, as that of a member does. Otherwise the members wait for
+	// the consensus timeout. Further candidates would not adopt that failure, and might have missed the LEAVE.
+	ruleCandidateLeaves
 )
 
 // uses reports whether a rule is in force.
