@@ -50,6 +50,8 @@ var failureMutants = []codeMutant{
 		{"m.cfg.uses(ruleCandidateLeaves)", "!MUTANT && m.cfg.uses(ruleCandidateLeaves)"}}},
 	{name: "a crash notification counts as a failed merge", file: fileGather, by: "TestMinorityReadmitsACrashedNode", edits: []edit{
 		{"	m.backoff.departed(leaver)\n", "	if !MUTANT {\n		m.backoff.departed(leaver)\n	}\n"}}},
+	{name: "a repeated crash notification ends the ring", file: fileMembership, by: "TestMinorityReadmitsACrashedNode", edits: []edit{
+		{"departed := p.failed", "departed := !MUTANT && p.failed"}}},
 	{name: "two nodes accept a clone at once", file: "node/incarnation.go", by: "TestPlans/clone-two-node", edits: []edit{
 		{"if !c.Quorum.TwoNode ||", "if MUTANT || !c.Quorum.TwoNode ||"}}},
 	{name: "a member whose reports are lost is no observer", file: fileSuspicion, by: "TestPlans/silence-lossy-accuser", edits: []edit{

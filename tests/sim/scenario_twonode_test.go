@@ -102,7 +102,21 @@ func TestCandidateStopsDuringAMerge(t *testing.T) {
 func TestMinorityReadmitsACrashedNode(t *testing.T) {
 	p := quiet(2)
 	p.Guardians = true
-	scenario(t, p, func(c *Cluster) { restartQuickly(t, c, c.hosts[1]) })
+	scenario(t, p, func(c *Cluster) {
+		survivor, h := c.hosts[0], c.hosts[1]
+		notifier := h.proc.guardian
+		h.proc.kill("kill")
+		notifier.speak()
+		c.run(100 * time.Millisecond)
+		ring := survivor.proc.spy.ring
+		notifier.speak()
+		if c.run(100 * time.Millisecond); len(survivor.proc.spy.nodes) != 1 || survivor.proc.spy.ring != ring {
+			t.Errorf("after a repeated notification, ring %v has become: %s", ring, c.states())
+		}
+		if h.boot(); !c.runUntil(500*time.Millisecond, c.formed) {
+			t.Errorf("%v has not rejoined: %s", h, c.states())
+		}
+	})
 }
 
 // A restarted daemon stops again at about the time of its acceptance. Its earlier JOINs must not start a merge.

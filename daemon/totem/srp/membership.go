@@ -133,7 +133,8 @@ func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64, extended func
 	case Operational:
 		// A JOIN of a member that was sent before this ring was formed is history. One that declares this node failed is
 		// left to the token: acting on it, two partitions could chase each other forever.
-		return !p.failed.has(c.NodeID) && (!older || !s.memb.has(p.from))
+		departed := p.failed.has(p.from) && c.uses(ruleCandidateLeaves)
+		return !p.failed.has(c.NodeID) && (s.memb.has(p.from) && !older || !s.memb.has(p.from) && !departed)
 	case Commit, Recovery:
 		declines := s.state == Commit && c.uses(ruleAbandonDeclinedCommit) && s.isNews(c.NodeID, p) &&
 			(s.failed.hasAll(p.failed) || !s.mixed(c.NodeID, extended))

@@ -46,7 +46,8 @@ const (
 	// ruleDistinctRings: a representative skips the ring sequence numbers that its clone could use for other members.
 	ruleDistinctRings
 	// ruleCandidateLeaves: the LEAVE of the only new candidate counts, as that of a member does. Otherwise the members wait for
-	// the consensus timeout. Further candidates would not adopt that failure, and might have missed the LEAVE.
+	// the consensus timeout. Further candidates would not adopt that failure, and might have missed the LEAVE. That of any other
+	// node starts no GATHER, because crash notifications are repeated.
 	ruleCandidateLeaves
 )
 
