@@ -67,6 +67,9 @@ func (c *episode) startClone(h *host, sameAddress bool) {
 		c.world.After(c.exp(20*time.Second), func() { refresh(h) })
 	}
 	c.removeAtEnd(twin, h)
+	if c.Plan.TwoNode && sameAddress {
+		c.restartAtEnd(h, twin, c.boots())
+	}
 }
 
 func (c *episode) removeAtEnd(twin, original *host) {
@@ -78,6 +81,25 @@ func (c *episode) removeAtEnd(twin, original *host) {
 		twin.proc.kill("clone removed")
 	}
 	c.attractAll(original)
+}
+
+// restartAtEnd follows docs/troubleshooting.md. If one of two nodes has restarted beside the clone, the peer cannot tell the original
+// from the clone, and the administrator restarts the original.
+func (c *episode) restartAtEnd(original, twin *host, boots int) {
+	switch {
+	case twin.up():
+		c.world.After(100*time.Millisecond, func() { c.restartAtEnd(original, twin, boots) })
+	case c.boots() > boots && original.up() && len(original.proc.spy.nodes) == 1:
+		original.proc.kill("restart after the removal of its clone")
+		original.boot()
+	}
+}
+
+func (c *Cluster) boots() (n int) {
+	for _, h := range c.hosts {
+		n += h.life
+	}
+	return n
 }
 
 // attractAll points the ARP entries of all peers to a machine.
