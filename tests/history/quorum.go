@@ -126,6 +126,7 @@ type voter struct {
 	quorate  bool // by the last decision
 	says     bool // as told last; a loss is told before it is decided
 	lostIn   RingID
+	lostAt   int64
 	synced   int // end of the synchronisation of ring, -1 before
 	inSync   int // events between ringStep and synced
 	watched  bool
@@ -236,7 +237,11 @@ func (c *quorumChecker) enter(v *voter, i int) {
 		v.shrunk = after && v.quorate && len(old) < len(v.previous) && within(old, v.previous)
 		v.previous = old
 		v.stayed = 0
-		stay := time.Duration(s.Time-v.t.Steps[v.ringStep].Time) * time.Microsecond
+		until := s.Time
+		if v.lostIn == v.ring { // the window needs quorum, which a reload can end
+			until = v.lostAt
+		}
+		stay := time.Duration(until-v.t.Steps[v.ringStep].Time) * time.Microsecond
 		if w := c.rules.LastManStanding; w > 0 && v.quorate {
 			// Clocks differ: what may have happened, and what must have.
 			if slices.ContainsFunc(v.losses, func(at int64) bool { return time.Duration(s.Time-at)*time.Microsecond >= c.rules.shortestWindow() }) {
@@ -310,6 +315,9 @@ func (c *quorumChecker) quorum(v *voter, i int) {
 	}
 	// A loss that was told may be told again when the ring that it was in has decided.
 	if !s.Quorate && (v.says || v.lostIn == s.Ring) && c.early(v, i) {
+		if v.says {
+			v.lostAt = s.Time
+		}
 		v.says, v.lostIn = false, s.Ring
 		return
 	}
