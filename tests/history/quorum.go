@@ -238,7 +238,7 @@ func (c *quorumChecker) enter(v *voter, i int) {
 		v.previous = old
 		v.stayed = 0
 		until := s.Time
-		if v.lostIn == v.ring { // the window needs quorum, which a reload can end
+		if v.lostIn == v.ring && c.reloaded > 0 && c.reloaded >= v.prior { // the window needs quorum, which a reload can end
 			until = v.lostAt
 		}
 		stay := time.Duration(until-v.t.Steps[v.ringStep].Time) * time.Microsecond
