@@ -92,6 +92,11 @@ const (
 	LongestWait time.Duration = 30 * time.Second
 	// MergeBackoff is how much rarer MERGE_DETECT becomes while nothing arrives from outside. Each one interrupts a ring of C nodes.
 	MergeBackoff Times = 32
+	// MergePause is how long a ring that has just grown collects further nodes, at most a quarter of the consensus timeout. The ports
+	// of a switch return within a few seconds.
+	MergePause time.Duration = 2 * time.Second
+	// MergePauseFrom is the size of the smallest cluster that does so. A smaller one has few configuration changes anyway.
+	MergePauseFrom Nodes = 8
 	// BriefRun is two rounds of probes. A node that runs for longer between its pauses is told of an eviction.
 	BriefRun time.Duration = 200 * time.Millisecond
 )

@@ -70,7 +70,7 @@ func (m *Machine) admits(from totem.NodeID, on totem.RingID) bool {
 	if m.detector.Isolated() {
 		return from == m.id
 	}
-	if m.avoids(from) && !m.members.memb.has(from) {
+	if !m.members.memb.has(from) && m.avoids(from) {
 		return false
 	}
 	m.backoff.contact(from)

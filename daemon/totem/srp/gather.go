@@ -231,6 +231,9 @@ func (m *Machine) adopt(p *proposal) bool {
 		}
 	}
 	grew := m.members.merge(m.id, p)
+	if m.cfg.uses(ruleSettleDisputes) && m.members.settleDispute(m.id, p, func(id totem.NodeID) bool { return m.detector.Alive(m.now, id) }) {
+		grew = true
+	}
 	return m.cfg.uses(ruleCandidateLeaves) && m.members.dropLeavingCandidate(p) || grew
 }
 

@@ -32,6 +32,7 @@ type Machine struct {
 	detector detector.Detector `handover:",inline"`
 	slices   sliceState        `handover:"-"`
 	backoff  backoff           `handover:"-"`
+	pause    mergePause        `handover:"-"`
 	forecast forecast          `handover:",inline"`
 
 	// A hand-over waits until the ring depends on neither.

@@ -46,6 +46,7 @@ func (m *Machine) enterOperational() {
 		m.detector.Changed(!m.members.leavers.hasAll(left))
 	}
 	m.backoff.installing(&m.cfg, m.now, &m.members, m.detector.Replies)
+	m.pause.installed(&m.cfg, m.now, len(joined) > 0 && len(m.members.newMemb) > 1)
 	m.forecast.installed(m.members.newMemb)
 	m.order.installQueue()
 	m.recovery.end(m.members.ring)

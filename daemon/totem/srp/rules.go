@@ -2,7 +2,7 @@ package srp
 
 // A rule is a decision in which this implementation differs from upstream 3.1. [Config.CRules] turns all of them off, so that
 // the simulator can run rings of both kinds. docs/differences.md has the reasons.
-type rule uint16
+type rule uint32
 
 const (
 	// ruleDetector: package detector advises the membership protocol.
@@ -49,6 +49,9 @@ const (
 	// the consensus timeout. Further candidates would not adopt that failure, and might have missed the LEAVE. That of any other
 	// node starts no GATHER, because crash notifications are repeated.
 	ruleCandidateLeaves
+	// ruleSettleDisputes: the failures that a node of another ring lists count, unless they concern members. Otherwise a merge
+	// that meets the end of a membership change waits for the consensus timeout.
+	ruleSettleDisputes
 )
 
 // uses reports whether a rule is in force.
