@@ -106,6 +106,8 @@ type Params struct {
 	NoQuarantine bool `handover:"NoQuarantine,optional"`
 	// NoShortcuts is set by token_shortcuts: off.
 	NoShortcuts bool `handover:"NoShortcuts,optional"`
+	// SeqnoUnchangedSet says that the file has seqno_unchanged_const.
+	SeqnoUnchangedSet bool `handover:"-"`
 
 	KnetPMTUDIntervalS       uint32 `handover:"KnetPMTUDIntervalS"`
 	KnetMTU                  uint32 `handover:"KnetMTU"`                  // bytes; 0 automatic
@@ -405,6 +407,8 @@ func (p *Params) readSwitches(m *icmap.Map, deleted string) {
 	p.NoQuarantine = quarantine == "off" && deleted != "totem.quarantine"
 	shortcuts, _ := m.GetString("totem.token_shortcuts")
 	p.NoShortcuts = shortcuts == "off" && deleted != "totem.token_shortcuts"
+	rotations, _ := m.GetUint32("totem.seqno_unchanged_const")
+	p.SeqnoUnchangedSet = rotations != 0 && deleted != "totem.seqno_unchanged_const"
 }
 
 // leastSilenceMs leaves nodes that send no heartbeats, such as C nodes, the time for two JOINs within the part of the timeout

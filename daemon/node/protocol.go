@@ -56,6 +56,7 @@ func (n *Node) protocol(c *config.Config) srp.Config {
 		QuorumDevice:                c.Quorum.Device != "",
 		Shortcuts:                   !n.env.CRules,
 		ShortcutsOff:                t.NoShortcuts,
+		Rest:                        !t.SeqnoUnchangedSet,
 		StartSeq:                    n.env.StartSeq,
 		Check:                       n.env.Check,
 		CRules:                      n.env.CRules,

@@ -161,6 +161,12 @@ const (
 	Jitter time.Duration = 2 * time.Millisecond
 	// OverdueRotations make a token overdue. Its retransmission then makes the link suspect, so it must rarely be needless.
 	OverdueRotations Times = 8
+	// Spin is how long the token keeps rotating after messages in close succession. Their sender probably waits for each delivery.
+	Spin time.Duration = 2 * time.Millisecond
+	// RepairBatch is how many missing messages a node requests directly at a time.
+	RepairBatch Messages = 4
+	// LossMemory is how long after such a request a node sends each token twice.
+	LossMemory time.Duration = 10 * time.Second
 	// CancelRetry is the least interval at which a node repeats TOKEN_HOLD_CANCEL, which may have been lost.
 	CancelRetry time.Duration = 200 * time.Millisecond
 )

@@ -75,6 +75,8 @@ type Config struct {
 	// Shortcuts enables the sequencer and the route. It needs Adapt, and a caller that heeds [Machine.Sequenced] and uses
 	// [Machine.SuspendShortcuts]. Start. ShortcutsOff makes the ring do without them [token_shortcuts].
 	Shortcuts, ShortcutsOff bool
+	// Rest lets the token be held before SeqnoUnchangedConst rotations, once its work is done. It needs Shortcuts.
+	Rest bool
 
 	// StartSeq is the number before the first message and the first token of each ring. All nodes must agree; it is 0
 	// except in tests of the wrap-around. Start.

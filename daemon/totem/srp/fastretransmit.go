@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/tuning"
-	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
 // These retransmissions follow the measured rotation time. A needless one costs only a datagram, because it does not make the
@@ -15,10 +14,11 @@ const defaultMissCount = 5
 
 // fastInterval returns the wait for the next fast retransmission of the token, or 0 once the regular ones take over.
 // Those of a slow ring are too far apart for that: they can miss the time for which a flapping link works.
-func (f *flowState) fastInterval(first bool) time.Duration {
+// cautious is set if a needless one costs more than a datagram.
+func (f *flowState) fastInterval(first, cautious bool) time.Duration {
 	if f.fast = min(2*f.fast, tuning.QueueDelay); first {
 		rotation := f.window.rotation.Min // the mean includes the time lost to retransmissions
-		if f.loaded {
+		if f.loaded || cautious {
 			rotation = max(rotation, f.window.rotation.Smoothed)
 		}
 		f.fast = rotation + rotation/2 + tuning.Jitter
@@ -32,10 +32,11 @@ func (f *flowState) fastInterval(first bool) time.Duration {
 func (m *Machine) startFastRetransmit(first bool) {
 	m.timers.stop(timerFast)
 	// When a node first expects a hold, others may not yet. They would not cancel it if the token were lost now.
-	if !m.flow.tokenGoesFirst(m.members.state, m.members.memb) || m.order.seqUnchanged > m.cfg.SeqnoUnchangedConst {
+	if !m.flow.tokenGoesFirst(m.members.state, m.members.memb) || m.order.seqUnchanged > m.cfg.SeqnoUnchangedConst ||
+		m.short.announced() && m.order.expectsHold() {
 		return
 	}
-	if wait := m.flow.fastInterval(first); wait > 0 {
+	if wait := m.flow.fastInterval(first, m.short.announced()); wait > 0 {
 		m.start(timerFast, wait)
 	}
 }
@@ -44,10 +45,9 @@ func (m *Machine) fastRetransmit() {
 	m.sendToken()
 	// The representative answers each request with a token, so in a stall those of all members would flood its link.
 	if m.timers.running(timerCancel) && !m.detector.Probing() && !m.members.isRep(m.id) {
-		c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
-		m.stats.TokenHoldCancelTx++
-		m.send(m.members.ring.Rep, c.Append(m.control.spare()))
+		m.cancelAtRepresentative()
 	}
+	m.superviseRest()
 	m.startFastRetransmit(false)
 }
 

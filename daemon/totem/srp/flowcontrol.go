@@ -142,9 +142,13 @@ func (f *flowControl) allowed(c *Config, t *wire.Token, visit, window uint32, me
 	}
 	// Nodes can have different ideas of the window. So each has its part, whatever others have sent; only the configured window is
 	// a bound for all together.
-	n := max(share, window/uint32(max(members, 1)))
+	n := max(share, window/uint32(max(members, 1)), 1)
 	if share == 0 {
 		n = max(n, window-min(sent, window))
+	}
+	// While that is full, each sender leaves room for one message, or the nodes behind it might never get any.
+	if t.FCC >= uint32(c.WindowSize) && t.Backlog > f.pbl && f.trc > 0 {
+		n = min(n, f.trc-1)
 	}
 	return min(visit, n, uint32(c.WindowSize)-min(sent, uint32(c.WindowSize)))
 }

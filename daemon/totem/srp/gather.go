@@ -53,7 +53,7 @@ func (m *Machine) enterGather(why Reason) {
 	m.sendJoinDelayed()
 	m.start(timerJoin, m.cfg.Join)
 	m.start(timerConsensus, m.members.consensusTimeout(&m.cfg, m.rnd))
-	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerCancel, timerFast, timerRequest} {
+	for _, t := range []timer{timerRetransmit, timerToken, timerWarning, timerMerge, timerHold, timerHeartbeat, timerCall, timerCancel, timerFast, timerRequest, timerCopy} {
 		m.timers.stop(t)
 	}
 	m.log.Debugf("entering GATHER state from %d(%s).", why, why)

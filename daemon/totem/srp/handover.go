@@ -48,6 +48,8 @@ type deadlines struct {
 	round      *clock.Instant `handover:"-"` // the detector restarts its probes
 	fast       *clock.Instant `handover:"-"` // retransmit covers it
 	request    *clock.Instant `handover:"-"`
+	repair     *clock.Instant `handover:"-"`
+	copy       *clock.Instant `handover:"-"`
 }
 
 func (d *deadlines) byTimer() [numTimers]**clock.Instant {
@@ -56,6 +58,7 @@ func (d *deadlines) byTimer() [numTimers]**clock.Instant {
 		timerJoin: &d.join, timerSendJoin: &d.sendJoin, timerConsensus: &d.consensus, timerMerge: &d.merge,
 		timerPause: &d.pause, timerHeartbeat: &d.heartbeat, timerCall: &d.probe, timerSilence: &d.silence,
 		timerCancel: &d.cancel, timerProbe: &d.round, timerFast: &d.fast, timerRequest: &d.request,
+		timerRepair: &d.repair, timerCopy: &d.copy,
 	}
 }
 

@@ -22,9 +22,18 @@ func (m *Machine) Wake(now clock.Instant) {
 
 // cancelHold asks the representative, which may be this node, to send on the token that it holds.
 func (m *Machine) cancelHold() {
-	if m.order.endHold() {
-		m.sendHoldCancel(false)
+	if !m.order.endHold() {
+		return
 	}
+	if !m.short.announced() {
+		m.sendHoldCancel(false)
+		return
+	}
+	// The other members need to know only if the token is lost, and then the representative tells them.
+	if !m.members.isRep(m.id) {
+		m.cancelAtRepresentative()
+	}
+	m.cancelSent()
 }
 
 // postponeCancel adds jitter, so that one node's repetition suppresses those of the others.
@@ -33,9 +42,23 @@ func (m *Machine) postponeCancel() {
 }
 
 func (m *Machine) sendHoldCancel(again bool) {
+	m.multicastCancel(again)
+	m.cancelSent()
+}
+
+func (m *Machine) cancelAtRepresentative() {
+	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
+	m.stats.TokenHoldCancelTx++
+	m.send(m.members.ring.Rep, c.Append(m.control.spare()))
+}
+
+func (m *Machine) multicastCancel(again bool) {
 	c := wire.HoldCancel{Header: wire.Header{NodeID: m.id}, Ring: m.members.ring}
 	m.stats.TokenHoldCancelTx++
 	m.emit(Output{Kind: Multicast, Frame: m.control.add(c.Append(m.control.spare())), Again: again})
+}
+
+func (m *Machine) cancelSent() {
 	// In C the frame comes back and has its effect then. The others see the same, and the message leaves a turn earlier.
 	m.stats.TokenHoldCancelRx++
 	m.holdCancelled()
@@ -59,7 +82,7 @@ func (m *Machine) receiveHoldCancel(frame []byte) {
 		if m.receiveSequencing(c.NodeID, trailer, c.Foreign) || m.receiveReceipt(c.NodeID, trailer, c.Foreign) || m.receiveRoundTrip(c.NodeID, trailer, c.Foreign) {
 			return
 		}
-		if m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {
+		if m.receiveRepair(c.NodeID, trailer, c.Foreign) || m.hearTokenFirst(c.NodeID, frame, wire.HoldCancelLen, c.Foreign) {
 			return
 		}
 		if msg, ok := wire.ParseDirect(frame, wire.HoldCancelLen, c.Foreign); ok {
@@ -91,7 +114,11 @@ func (m *Machine) holdCancelled() {
 	}
 	m.detector.Waiting(m.now)
 	if m.members.isRep(m.id) {
+		if m.short.announced() {
+			m.order.endHold()
+		}
 		m.retransmitExpired()
+		m.copyTokenSoon()
 	} else if m.cfg.Adapt && m.members.state == Operational {
 		wait := m.flow.retransmitInterval(&m.cfg, m.members.state, m.order.expectsHold())
 		m.timers.advance(timerRetransmit, m.now.Add(wait)) // the token may be lost instead of held

@@ -74,6 +74,9 @@ func (o *ordering) lacksDuringHold(holdAfter int) bool {
 	return o.tokenHeld && o.aru != o.lastSeq && o.aruCount < holds*holdAfter
 }
 
+// beginHold follows accept if the token rests early.
+func (o *ordering) beginHold() { o.tokenHeld = true }
+
 // endHold reports whether there was a hold to end.
 func (o *ordering) endHold() (held bool) {
 	held, o.tokenHeld = o.tokenHeld, false

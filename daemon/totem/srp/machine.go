@@ -132,6 +132,7 @@ func (m *Machine) begin(now clock.Instant) bool {
 // end finishes an input.
 func (m *Machine) end() {
 	m.tellRemaining()
+	m.watchGaps()
 	m.timers[timerProbe] = m.detector.NextRound(m.now)
 	m.timers.advance(timerSilence, m.detector.Suspicion.Next())
 	if m.cfg.Check {

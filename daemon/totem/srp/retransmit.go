@@ -16,7 +16,7 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 			m.cfg.congestion().Missed(r.Seq)
 		}
 	}
-	// Under random loss, a whole frame can take hundreds of attempts. New messages get every other visit meanwhile.
+	// Under random loss, retransmissions may never end. New messages get every other visit meanwhile.
 	if m.slices.crowdedOut && m.backlog() > 0 {
 		allowed = 0
 	}
@@ -40,7 +40,7 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 		served++
 		return false
 	})
-	m.slices.setCrowdedOut(whole && m.cfg.congestion().Full())
+	m.slices.setCrowdedOut(whole && m.cfg.congestion().Full() || m.cfg.Adapt && served > 0 && served == allowed)
 	return served
 }
 

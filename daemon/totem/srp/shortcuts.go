@@ -19,6 +19,8 @@ type shortcuts struct {
 	traffic sequencer.Traffic
 	route   route.Route
 	capable bool // all members are
+	rest    resting
+	repairs repairs
 
 	receipts     sequencer.Receipts
 	outstanding  sequencer.Outstanding
@@ -96,7 +98,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (take
 	}
 	favourable := short.traffic.Favourable(rotation, &short.route, m.majority) != m.cfg.buggify("sequencer misjudged")
 	congested := m.backlog() > maxGrant || mayAssign && m.backlog() > 0 || m.detector.Queueing()
-	light := short.sender.Depart(m.now, m.order.aru) && !congested && promises && m.cfg.allowsSequencer(m.members.memb)
+	light := short.sender.Depart(m.now, m.order.aru) && !congested && !short.rest.due && promises && m.cfg.allowsSequencer(m.members.memb)
 	terms := m.order.sequencerTerms(t)
 	s.Confirmed = short.receipts.Confirmed()
 	s.Light = 0 // keeps members with release 0.4.0 from appointing a sequencer

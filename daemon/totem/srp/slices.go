@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"iter"
 	"math/bits"
 	"slices"
 
@@ -20,7 +21,7 @@ type sliceState struct {
 	partial []partialFrame
 	// last is the frame of the latest slice since the token's visit, so that a retransmission is counted once.
 	last frameID
-	// crowdedOut is set if whole frames were retransmitted at the last visit, and pacing left no time for new messages.
+	// crowdedOut is set if the retransmissions of the last visit left no room for new messages.
 	crowdedOut bool
 }
 
@@ -121,14 +122,24 @@ func (m *Machine) retransmit(s seq.Num, it *item, wanted wire.SliceSet) (size in
 		return total
 	}
 	it.classifyLoss(wanted, m.cfg.Congestion)
-	for rest := wanted; rest != 0; rest &= rest - 1 {
-		i := bits.TrailingZeros64(uint64(rest))
-		out := wire.Slice{Ring: m.members.ring, Seq: s, Total: total, Index: i, Sent: wanted}
-		out.Data = it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]
+	for out := range m.slicesOf(s, it, wanted) {
 		m.emit(Output{Kind: Multicast, Frame: m.control.add(out.Append(m.control.extension(m.id))), Again: it.resent && size == 0})
 		size += len(out.Data)
 	}
 	return size
+}
+
+// slicesOf yields the wanted slices of message s.
+func (m *Machine) slicesOf(s seq.Num, it *item, wanted wire.SliceSet) iter.Seq[wire.Slice] {
+	return func(yield func(wire.Slice) bool) {
+		for rest, total := wanted, len(it.frame); rest != 0; rest &= rest - 1 {
+			i := bits.TrailingZeros64(uint64(rest))
+			data := it.frame[i*wire.SliceSize : min((i+1)*wire.SliceSize, total)]
+			if !yield(wire.Slice{Ring: m.members.ring, Seq: s, Total: total, Index: i, Sent: wanted, Data: data}) {
+				return
+			}
+		}
+	}
 }
 
 // classifyLoss reports loss that pacing cannot prevent. A full queue drops the end of a frame, or most of it.

@@ -26,6 +26,8 @@ const (
 	timerProbe                   // next round of the probes that find the cause of a stall
 	timerFast                    // retransmits the last token, ahead of timerRetransmit
 	timerRequest                 // a request to the sequencer is repeated
+	timerRepair                  // missing messages are requested directly
+	timerCopy                    // the last token is sent a second time
 	numTimers
 )
 
@@ -119,6 +121,10 @@ func (m *Machine) expire(which timer) {
 		m.tokenMissing()
 	case timerFast:
 		m.fastRetransmit()
+	case timerRepair:
+		m.requestRepairs()
+	case timerCopy:
+		m.sendToken()
 	case timerRequest:
 		m.sendPending(true)
 		m.deliver()

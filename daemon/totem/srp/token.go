@@ -48,6 +48,7 @@ func (m *Machine) receiveToken(frame []byte) bool {
 	m.detectIdle(t.Seq)
 	rep := m.members.isRep(m.id)
 	previousARU := m.order.accept(m.members.state, t, rep, m.cfg.SeqnoUnchangedConst)
+	m.followRest(t, rep)
 	forward := !(rep && m.order.tokenHeld)
 
 	if mayAssign {
@@ -119,6 +120,9 @@ func (m *Machine) restartTimers(forwarded bool) {
 	m.startToken()
 	m.startRetransmit()
 	m.startFastRetransmit(true)
+	if m.timers.stop(timerCopy); forwarded {
+		m.copyTokenSoon()
+	}
 	if s := &m.detector.Suspicion; s.Enabled() {
 		m.timers[timerSilence] = s.Token(m.now)
 	}

@@ -18,6 +18,7 @@ import (
 //	       64       visited      only with Routing
 //	       u32      accepting    absent from release 0.4.0
 //	       u32      confirmed    likewise
+//	       u8       rest         likewise, and absent if it is 0
 type Shortcuts struct {
 	// Capable counts the consecutive visits to nodes that will understand this trailer at their next visit, and Light those
 	// to nodes that also accept the sequencer of release 0.4.0, which waits for no majority.
@@ -32,7 +33,18 @@ type Shortcuts struct {
 	Accepting uint32
 	// Confirmed repeats the last receipt of a majority. It is valid if Accepting is not 0.
 	Confirmed seq.Num
+	Rest      Rest
 }
+
+// Rest is the agreement on holding the token before seqno_unchanged_const rotations have passed.
+type Rest uint8
+
+// The states.
+const (
+	NoRest        Rest = iota // a member does not take part
+	RestOffered               // all members since the representative do
+	RestAnnounced             // and none of them has work
+)
 
 // RouteFlags are what the members report to the representative during one rotation, and its decision.
 type RouteFlags uint8
@@ -62,7 +74,10 @@ func (s *Shortcuts) Append(dst []byte) []byte {
 	if s.Route&Routing != 0 {
 		dst = append(dst, s.Visited[:]...)
 	}
-	return appendWords(dst, s.Accepting, s.Confirmed.Uint32())
+	if dst = appendWords(dst, s.Accepting, s.Confirmed.Uint32()); s.Rest != NoRest {
+		dst = append(dst, byte(s.Rest))
+	}
+	return dst
 }
 
 // Parse reads the trailer of token t, which was parsed from frame. The errors are ErrShort and ErrBounds.
@@ -93,6 +108,9 @@ func (s *Shortcuts) Parse(t *Token, frame []byte) error {
 		s.Accepting, s.Confirmed = u32(b, t.Foreign), num(b[4:], t.Foreign)
 	} else if len(b) > 0 {
 		return ErrShort
+	}
+	if len(b) > 8 && Rest(b[8]) <= RestAnnounced {
+		s.Rest = Rest(b[8])
 	}
 	return nil
 }

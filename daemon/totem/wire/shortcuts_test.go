@@ -13,7 +13,7 @@ import (
 var (
 	someAppointment = Appointment{seq.New(1), 2, 3, seq.New(4)}
 	someGrant       = Grant{5, seq.New(6), 7}
-	someShortcuts   = Shortcuts{8, 9, someAppointment, Routing | Outdated, []Grant{someGrant}, [64]byte{1, 63: 2}, 13, seq.New(15)}
+	someShortcuts   = Shortcuts{8, 9, someAppointment, Routing | Outdated, []Grant{someGrant}, [64]byte{1, 63: 2}, 13, seq.New(15), NoRest}
 	someSequencing  = Sequencing{totem.RingID{Rep: 10, Seq: 11}, true, someAppointment, someGrant}
 	someReceipt     = Receipt{someSequencing.Ring, true, seq.New(14)}
 )
@@ -88,4 +88,24 @@ func FuzzShortcutTrailers(f *testing.F) {
 		roundTrip(t, b, false, func(b []byte, foreign bool) (*RoundTrip, bool) { r := new(RoundTrip); return r, r.Parse(b, foreign) },
 			func(r *RoundTrip) []byte { return r.Append(nil) })
 	})
+}
+
+func TestRestFollowsTheShortcuts(t *testing.T) {
+	for sent, want := range map[Rest]Rest{RestOffered: RestOffered, RestAnnounced: RestAnnounced, 3: NoRest} {
+		s := someShortcuts
+		s.Rest = sent
+		if got, err := parseShortcuts(s.Append(new(Token).Append(nil))); err != nil || got.Rest != want || got.Confirmed != s.Confirmed {
+			t.Errorf("rest %d: %+v, %v", sent, got, err)
+		}
+	}
+}
+
+func TestRepairInBothByteOrders(t *testing.T) {
+	want := Repair{someSequencing.Ring, seq.New(16), 1<<40 | 5}
+	for foreign, trailer := range map[bool][]byte{false: want.Append(nil), true: swapFields(want.Append(nil), 4, 4, 8, 4, 8)} {
+		var got Repair
+		if !got.Parse(trailer, foreign) || got != want || got.Parse(trailer[:len(trailer)-1], foreign) {
+			t.Errorf("foreign %v: %+v", foreign, got)
+		}
+	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
 )
 
-// initialFile takes the cluster's name, and an ID in the format of pcs.
+// initialFile takes the cluster's name, and an ID in the format of pcs. docs/sizing.md derives the coefficient.
 const initialFile = `# Change this file on all nodes with corosyncctl(8). corosync.conf(5) describes the keys.
 
 totem {
@@ -26,6 +26,7 @@ totem {
     transport: knet
     crypto_cipher: aes256
     crypto_hash: sha256
+    token_coefficient: 25
 }
 
 nodelist {
