@@ -308,7 +308,7 @@ func (w tap) Send(batch []transport.Packet) {
 	}
 	for _, k := range batch {
 		if w.p.spy != nil {
-			w.p.spy.count(k.Frame)
+			w.p.spy.count(k.To, k.Frame)
 		}
 		w.p.stored(k.Frame)
 		w.p.c.countSequenced(k.Frame)

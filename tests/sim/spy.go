@@ -179,7 +179,7 @@ type visit struct {
 	last   int // as recorded last, of ring
 }
 
-func (s *spy) count(frame []byte) {
+func (s *spy) count(to totem.NodeID, frame []byte) {
 	h, err := wire.ParseHeader(frame)
 	if err != nil {
 		return
@@ -191,7 +191,7 @@ func (s *spy) count(frame []byte) {
 	}
 	switch h.Type {
 	case wire.TypeMcast:
-		if m := &s.mcast; m.Parse(frame) == nil {
+		if m := &s.mcast; to == 0 && m.Parse(frame) == nil { // a direct repair is no multicast, and its receiver sets the pace
 			v.enter(m.Ring)
 			if v.sent {
 				v.frames++
