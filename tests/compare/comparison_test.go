@@ -61,8 +61,8 @@ func (c comparison) evictsToEndStalls() bool {
 		return false
 	}
 	return !slices.ContainsFunc(c.rounds, func(r round) bool {
-		kept := r.ours.Resets.Pacemaker &^ r.c.Resets.Pacemaker
-		return kept == 0 || r.c.Stalled == 0 || r.ours.Resets.Hosts()&clients.SetOf(c.scenario.Healthy()...) != 0
+		kept := r.ours.Resets.Pacemaker.Without(r.c.Resets.Pacemaker)
+		return kept.Empty() || r.c.Stalled == 0 || r.ours.Resets.Among(clients.SetOf(c.scenario.Healthy()...)).Count() > 0
 	})
 }
 

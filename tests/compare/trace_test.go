@@ -47,7 +47,7 @@ func traceOf(events []event, from time.Duration) (trace clients.Trace) {
 		case "ring":
 			out.Kind, out.Ring, ring = clients.Installed, clients.Ring{Seq: e.value, Representative: e.second}, e.value
 		case "quorate":
-			out.Kind, out.Nodes, list, awaited = clients.Quorate, clients.Set(e.second), &ahead, e.third
+			out.Kind, out.Nodes, list, awaited = clients.Quorate, clients.Set{uint64(e.second)}, &ahead, e.third
 			if e.value == 0 {
 				out.Kind, awaited = clients.Inquorate, 0 // a loss of quorum applies at once
 			}

@@ -17,7 +17,7 @@ func TestLossyWriterCommitsOnlyWhatArrives(t *testing.T) {
 		for seed := range uint64(3) {
 			s := passing(5, fault.Fault{Kind: fault.Loss, Node: 3, Percent: 90, Direction: fault.Outbound}, 1, 20*time.Second, 0)
 			s.Seed, s.Writer, s.Device, s.Traffic = seed, 3, device, faults.Steady(3000)
-			if _, a := available(t, s); a.score.Lost > 0 || a.score.Resets.Pacemaker == 0 {
+			if _, a := available(t, s); a.score.Lost > 0 || a.score.Resets.Pacemaker.Empty() {
 				t.Errorf("%v: %v", s, a.score)
 			}
 		}

@@ -31,7 +31,7 @@ func TestNoHarmFromIsolatedWriter(t *testing.T) {
 
 func TestNoHarmFromSecondOutage(t *testing.T) {
 	t.Parallel()
-	if _, a := available(t, passing(3, fault.Fault{Kind: fault.Isolate, Node: 3}, 2, 10*time.Second, 65*time.Second)); a.score.Resets.Proxmox != 0 {
+	if _, a := available(t, passing(3, fault.Fault{Kind: fault.Isolate, Node: 3}, 2, 10*time.Second, 65*time.Second)); !a.score.Resets.Proxmox.Empty() {
 		t.Error(a.score)
 	}
 }

@@ -74,7 +74,7 @@ func (q *qnetd) step() {
 			continue
 		}
 		d.conn.p.loop.Input(func() { d.responded = q.c.world.Now() })
-		if d.members != 0 && now.Sub(d.responded) < faults.DeviceTimeout {
+		if !d.members.Empty() && now.Sub(d.responded) < faults.DeviceTimeout {
 			connected = append(connected, d)
 		}
 	}
@@ -98,7 +98,7 @@ func (q *qnetd) decide(d *qdevice, connected []*qdevice) (vote, decided bool) {
 		return slices.ContainsFunc(connected, func(o *qdevice) bool { return o.ring != d.ring && match(o) })
 	}
 	switch {
-	case rival(func(o *qdevice) bool { return o.members&d.members != 0 }):
+	case rival(func(o *qdevice) bool { return !o.members.Intersect(d.members).Empty() }):
 		return false, false
 	case rival(func(o *qdevice) bool { return o.members.Outranks(d.members) }),
 		q.algorithm == faults.FFSplit && 2*d.members.Len() < len(q.devices):

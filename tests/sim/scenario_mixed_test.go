@@ -52,7 +52,7 @@ func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
 		var reset clients.Set
 		for range 2 { // the faulty node can survive a run
 			_, a := available(t, s)
-			if reset, s.Seed = reset|a.score.Resets.Hosts(), s.Seed+1; a.score.Owners != 0 {
+			if reset, s.Seed = reset.Union(a.score.Resets.Hosts()), s.Seed+1; !a.score.Owners.Empty() {
 				t.Errorf("%s: %v", name, a.score)
 			}
 		}

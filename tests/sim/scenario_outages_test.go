@@ -27,7 +27,7 @@ func TestOutagesInCloseSuccession(t *testing.T) {
 			f.Kind = fault.SlowCPU
 		}
 		s.Faults, s.CNodes, s.Duration = []fault.Fault{f}, nil, 40*time.Second
-		if _, a := available(t, s); a.score.Resets.Pacemaker != 0 {
+		if _, a := available(t, s); !a.score.Resets.Pacemaker.Empty() {
 			t.Errorf("seed %d: %v: %v", n, s, a.score)
 		}
 	}
@@ -76,7 +76,7 @@ func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
 	}
 	for _, n := range seeds {
 		s := intermittent(n, 100)
-		if _, a := runScenario(s, Options{LogLevel: -1}); a.score.Owners != 0 {
+		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Owners.Empty() {
 			t.Errorf("seed %d: %v: %v", n, s, a.score)
 		}
 	}
@@ -127,7 +127,7 @@ func TestSharedPausesEvictNobody(t *testing.T) {
 		for id := 1; id <= s.Nodes; id++ {
 			s.Faults = append(s.Faults, fault.Fault{Kind: fault.SlowCPU, Node: id, Down: pause, Period: pause + 300*time.Millisecond})
 		}
-		if _, a := available(t, s); a.score.Resets.DLM != 0 {
+		if _, a := available(t, s); !a.score.Resets.DLM.Empty() {
 			t.Errorf("%v: %v", s, a.score)
 		}
 	}
@@ -141,7 +141,7 @@ func TestPausingNodeYieldsToQuorumDevice(t *testing.T) {
 		s.Token, s.Device, s.Duration = time.Second, device, 20*time.Second
 		var log strings.Builder
 		_, a := runScenario(s, Options{Log: &log, LogLevel: logsys.Notice})
-		if withdrew := strings.Contains(log.String(), "Repeated pauses"); withdrew != want || a.score.Owners != 0 {
+		if withdrew := strings.Contains(log.String(), "Repeated pauses"); withdrew != want || !a.score.Owners.Empty() {
 			t.Errorf("%v: withdrew: %v, %v", s, withdrew, a.score)
 		}
 	}
@@ -207,7 +207,7 @@ func TestFaultyCNodeIsNotEvictedEarly(t *testing.T) {
 		if n == 8133 {
 			s.Seed++ // in a quarter of these runs, the consensus timeout evicts the C node while it commits
 		}
-		if _, a := available(t, s); a.score.Lost > 0 || a.score.Owners != 0 || a.score.Resets.Hosts().Len() > 1 {
+		if _, a := available(t, s); a.score.Lost > 0 || !a.score.Owners.Empty() || a.score.Resets.Hosts().Len() > 1 {
 			t.Errorf("seed %d: %v", n, a.score)
 		}
 	}

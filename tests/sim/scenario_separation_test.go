@@ -60,7 +60,7 @@ func TestDeviceChoosesBetweenTwoStalledHalves(t *testing.T) {
 		}
 		s.Device, s.Token, s.Duration, s.Traffic = faults.FFSplit, 3*time.Second, 150*time.Second, faults.Pmxcfs()
 		r, a := runScenario(s, Options{LogLevel: -1})
-		if a.score.Resets.Hosts() != clients.SetOf(3, 4) || a.score.Owners != 0 || a.score.Lost > 0 {
+		if a.score.Resets.Hosts() != clients.SetOf(3, 4) || !a.score.Owners.Empty() || a.score.Lost > 0 {
 			t.Errorf("seed %d: %v", n, a.score)
 		}
 		for _, v := range r.Violations {

@@ -149,7 +149,7 @@ func TestNodeThatStillReceivesLosesQuorumFirst(t *testing.T) {
 		p.SilenceMs = 2000
 		p.setTokens(20_000) // so that no other timeout evicts it
 		r := New(n, p, Options{LogLevel: -1}).runScenario()
-		fenced |= r.availability.score.Resets.Pacemaker
+		fenced = fenced.Union(r.availability.score.Resets.Pacemaker)
 		if stale := r.availability.run.StaleQuorum(); stale > 0 || len(r.Violations) > 0 {
 			t.Errorf("seed %d: quorum lasts %v beyond the eviction: %v", n, stale, r.Violations)
 		}

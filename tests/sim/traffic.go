@@ -140,7 +140,7 @@ func (k *trafficClient) finishTrace() clients.Trace {
 			k.trace = append(k.trace, clients.Event{At: at, Kind: kind})
 		} else if step.Kind == history.LifeRegular {
 			members := clients.SetOf(step.Nodes...)
-			if left := ring &^ members; left != 0 {
+			if left := ring.Without(members); !left.Empty() {
 				k.trace = append(k.trace, clients.Event{At: at, Kind: clients.Excluded, Nodes: left})
 			}
 			ring = members

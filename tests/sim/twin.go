@@ -46,11 +46,10 @@ func (a availability) harm(s faults.Scenario) clients.Score {
 	if len(observers) == 0 {
 		observers = s.Faulty()
 	}
-	score, mask := a.run.Score(observers), clients.SetOf(s.Healthy()...)
-	r := score.Resets
-	score.Resets = clients.Resets{Proxmox: r.Proxmox & mask, Pacemaker: r.Pacemaker & mask, SBD: r.SBD & mask, DLM: r.DLM & mask}
+	score := a.run.Score(observers)
+	score.Resets = score.Resets.Among(clients.SetOf(s.Healthy()...))
 	if s.Shrinking { // both sides may commit, and the sooner they do, the more the merge undoes
-		score.Lost, score.Owners = 0, 0
+		score.Lost, score.Owners = 0, clients.Set{}
 	}
 	return score
 }

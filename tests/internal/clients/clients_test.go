@@ -26,8 +26,8 @@ func change(at time.Duration, seq int, quorum Kind, left Set, members ...int) Tr
 func TestModels(t *testing.T) {
 	join := slices.Concat[Trace]
 	two, three := SetOf(1, 2), SetOf(3)
-	merge := func(at time.Duration) Trace { return change(at, 2, Quorate, 0, 1, 2, 3) }
-	alone := func(at time.Duration, id int) Trace { return change(at, 1, Inquorate, (two|three)&^SetOf(id), id) }
+	merge := func(at time.Duration) Trace { return change(at, 2, Quorate, Set{}, 1, 2, 3) }
+	alone := func(at time.Duration, id int) Trace { return change(at, 1, Inquorate, two.Union(three).Without(SetOf(id)), id) }
 	evict := join(change(8*sec, 1, Quorate, three, 1, 2), writes(9*sec, 1, 5))
 	fenced, reset := Resets{Pacemaker: three, DLM: three}, Resets{Pacemaker: three, DLM: three, SBD: three}
 	for name, row := range map[string]struct {
@@ -50,6 +50,16 @@ func TestModels(t *testing.T) {
 		if got := (Run{Traces: []Trace{row.majority, row.majority, row.minority}, To: 30 * sec}).Score(nil); got != row.want {
 			t.Errorf("%s: got %v, want %v", name, got, row.want)
 		}
+	}
+}
+
+func TestSetOfALargeRing(t *testing.T) {
+	a, b := SetOf(1, 63, 64, 256), SetOf(64, 128, 200, 256)
+	if got := a.Intersect(b).IDs(); !slices.Equal(got, []int{64, 256}) || a.Union(b).Len() != 6 || a.Without(b) != SetOf(1, 63) {
+		t.Errorf("intersection %v, union %v, difference %v", got, a.Union(b), a.Without(b))
+	}
+	if all := (Run{Traces: make([]Trace, 256)}).All(); all.Len() != 256 || !all.Has(256) || all.Has(0) || !a.Outranks(b) || b.Outranks(a) {
+		t.Errorf("all nodes: %v; %v outranks %v: %t", all, a, b, a.Outranks(b))
 	}
 }
 

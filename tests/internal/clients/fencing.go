@@ -41,15 +41,15 @@ func (r Run) pacemaker() (fenced Set) {
 		for e, quorate := range trace.withQuorum() {
 			switch {
 			case !quorate:
-				left = 0
+				left = Set{}
 			case e.Kind == Left:
-				left |= e.Nodes
+				left = left.Union(e.Nodes)
 			case e.Kind == Quorate:
-				fenced |= r.All() &^ e.Nodes
-				if (e.Nodes &^ left).Outranks(left) {
-					fenced |= left
+				fenced = fenced.Union(r.All().Without(e.Nodes))
+				if e.Nodes.Without(left).Outranks(left) {
+					fenced = fenced.Union(left)
 				}
-				left = 0
+				left = Set{}
 			}
 		}
 	}
@@ -62,17 +62,17 @@ func (r Run) dlm() Set {
 	fenced := r.pacemaker()
 	var survivors Set
 	for i, trace := range r.Traces {
-		side := r.All() &^ fenced
+		side := r.All().Without(fenced)
 		for _, e := range trace {
 			if e.Kind == Left {
-				side &^= e.Nodes
+				side = side.Without(e.Nodes)
 			}
 		}
 		if side.Has(i+1) && side.Outranks(survivors) {
 			survivors = side
 		}
 	}
-	return r.All() &^ survivors
+	return r.All().Without(survivors)
 }
 
 // twoOwners returns the nodes that still act as owners after a quorate partition has taken over. Either pmxcfs keeps
@@ -84,7 +84,7 @@ func (r Run) twoOwners(lost []LostCommit) (owners Set) {
 		})
 		takeover := a.from + watchdogFencingTimeout
 		if grants || takeover < a.to && !r.Traces[a.node-1].sbdResetsBy(takeover) {
-			owners |= SetOf(a.node)
+			owners = owners.Union(SetOf(a.node))
 		}
 	}
 	return owners

@@ -14,7 +14,12 @@ type Resets struct{ Proxmox, Pacemaker, SBD, DLM Set }
 func (r Resets) Count() int { return r.Proxmox.Len() + r.Pacemaker.Len() + r.SBD.Len() + r.DLM.Len() }
 
 // Hosts returns the hosts that any model resets.
-func (r Resets) Hosts() Set { return r.Proxmox | r.Pacemaker | r.SBD | r.DLM }
+func (r Resets) Hosts() Set { return r.Proxmox.Union(r.Pacemaker).Union(r.SBD).Union(r.DLM) }
+
+// Among returns the resets of the given hosts.
+func (r Resets) Among(hosts Set) Resets {
+	return Resets{r.Proxmox.Intersect(hosts), r.Pacemaker.Intersect(hosts), r.SBD.Intersect(hosts), r.DLM.Intersect(hosts)}
+}
 
 // Score is the harm done in a run.
 type Score struct {
@@ -83,7 +88,7 @@ func (s Score) String() (text string) {
 		text = fmt.Sprintf("%d commits lost (%d in the token's last pass), ", s.Lost+s.LastPass, s.LastPass)
 	}
 	add := func(what string, nodes Set) {
-		if nodes != 0 {
+		if !nodes.Empty() {
 			text += fmt.Sprintf("%s %v, ", what, nodes)
 		}
 	}

@@ -48,7 +48,12 @@ type Run struct {
 }
 
 // All returns the nodes of the cluster.
-func (r Run) All() Set { return 1<<(len(r.Traces)+1) - 2 }
+func (r Run) All() (all Set) {
+	for i := range r.Traces {
+		all = all.Union(SetOf(i + 1))
+	}
+	return all
+}
 
 // withQuorum yields each event, and whether the node has quorum after it.
 func (t Trace) withQuorum() iter.Seq2[Event, bool] {

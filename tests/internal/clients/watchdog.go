@@ -19,7 +19,7 @@ const (
 func (r Run) proxmox() (reset Set) {
 	for _, id := range r.All().IDs() {
 		if faults.MeasureGaps(r.Commits(id), r.From, r.To).Longest >= ProxmoxTimeout {
-			reset |= SetOf(id)
+			reset = reset.Union(SetOf(id))
 		}
 	}
 	return reset
@@ -29,7 +29,7 @@ func (r Run) proxmox() (reset Set) {
 func (r Run) sbd() (reset Set) {
 	for i, trace := range r.Traces {
 		if trace.sbdResetsBy(r.To) {
-			reset |= SetOf(i + 1)
+			reset = reset.Union(SetOf(i + 1))
 		}
 	}
 	return reset

@@ -90,7 +90,7 @@ func (c *checker) owners() {
 	if Impostor(c.s) && c.s.HaveMostVotes(c.s.Faulty()) {
 		return
 	}
-	if owners := c.score.Owners &^ clients.SetOf(c.s.CNodes...); owners != 0 {
+	if owners := c.score.Owners.Without(clients.SetOf(c.s.CNodes...)); !owners.Empty() {
 		c.fail("two-owners", "nodes %v remain owners after a takeover", owners)
 	}
 }

@@ -21,7 +21,7 @@ func play(s faults.Scenario, victim, out, back int) clients.Run {
 	r := clients.Run{Traces: make([]clients.Trace, s.Nodes), To: s.Duration}
 	for _, id := range r.All().IDs() {
 		for second := range int(s.Duration.Seconds()) {
-			at, rest := time.Duration(second)*time.Second, r.All()&^clients.SetOf(victim)
+			at, rest := time.Duration(second)*time.Second, r.All().Without(clients.SetOf(victim))
 			add := func(kind clients.Kind, nodes clients.Set) {
 				r.Traces[id-1] = append(r.Traces[id-1], clients.Event{At: at, Sent: at, Kind: kind, Nodes: nodes, Write: clients.Write{Sender: id}})
 			}
@@ -36,7 +36,7 @@ func play(s faults.Scenario, victim, out, back int) clients.Run {
 			}
 			stalled := slices.ContainsFunc(s.Episodes(), func(e faults.Span) bool { return e.From < at && at < e.To })
 			if !stalled || out <= second && second < back {
-				add(clients.Delivered, 0)
+				add(clients.Delivered, clients.Set{})
 			}
 		}
 	}

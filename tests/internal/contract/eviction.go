@@ -81,8 +81,8 @@ func describeLoss(id int, e clients.Event, nodes clients.Set) string {
 	switch {
 	case e.Kind == clients.Inquorate:
 		return fmt.Sprintf("node %d loses quorum", id)
-	case e.Kind == clients.Left && e.Nodes&nodes != 0:
-		return fmt.Sprintf("node %d loses %v", id, e.Nodes&nodes)
+	case e.Kind == clients.Left && !e.Nodes.Intersect(nodes).Empty():
+		return fmt.Sprintf("node %d loses %v", id, e.Nodes.Intersect(nodes))
 	}
 	return ""
 }
@@ -145,7 +145,7 @@ func (c *checker) stalls() {
 // departures returns the times at which an observer has lost any of the nodes.
 func (c *checker) departures(observer int, nodes clients.Set) (times []time.Duration) {
 	for _, e := range c.run.Traces[observer-1] {
-		if e.Kind == clients.Left && e.Nodes&nodes != 0 {
+		if e.Kind == clients.Left && !e.Nodes.Intersect(nodes).Empty() {
 			times = append(times, e.At)
 		}
 	}

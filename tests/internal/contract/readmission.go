@@ -34,10 +34,10 @@ func (c *checker) readmission() {
 				return
 			}
 			if !complete {
-				waiting |= clients.SetOf(id)
+				waiting = waiting.Union(clients.SetOf(id))
 			}
 		}
-		if waiting != 0 {
+		if !waiting.Empty() {
 			c.fail("late-readmission", "the fault ends at %v, but nodes %v have no complete ring at %v", span.To, waiting, c.since(deadline))
 		}
 	}
