@@ -19,6 +19,7 @@ type availability struct {
 	score               clients.Score // of the whole run
 	run                 clients.Run
 	unbounded           bool // the contract does not limit the stalls
+	packets             int  // that all nodes have sent during the event of a large ring
 }
 
 // scenarioPlan returns the cluster of a scenario.

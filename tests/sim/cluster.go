@@ -75,6 +75,7 @@ type Cluster struct {
 
 	hash         uint64
 	faults       map[string]int
+	packets      int
 	sent         int
 	delivered    int
 	violations   []Violation
@@ -218,6 +219,9 @@ func play(plan Plan, opt Options) *Result {
 	c := New(plan.Seed, plan, opt)
 	if len(plan.During) > 0 {
 		return c.runScenario()
+	}
+	if plan.Event.Name != "" {
+		return c.runEvent()
 	}
 	c.Start()
 	c.startQnetd(plan.Device)

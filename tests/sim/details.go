@@ -15,7 +15,7 @@ import (
 // This file draws the details of the options that describe a cluster and its load.
 
 // timed reports whether the checkers limit times while the faults last. These limits assume equal timeouts and accurate clocks.
-func (d *draw) timed() bool { return d.has("lasting passing staged race") }
+func (d *draw) timed() bool { return d.has("lasting passing staged race large") }
 
 // busy reports whether the run can afford a heavy load: it takes seconds, and has no service.
 func (d *draw) busy() bool { return d.has("random") && d.has("service=none") }
@@ -79,6 +79,10 @@ func (d *draw) votes() {
 }
 
 func (d *draw) token() {
+	if d.has("large") {
+		d.largeToken()
+		return
+	}
 	token := pick(d.Rand, 300, 500, 500, 1000, 1000, 3000)
 	if d.has(filterLasting) { // as on the real clusters of make compare
 		s := faults.Scenario{Nodes: d.p.Nodes, Token: pick(d.Rand, time.Second, 3*time.Second)}

@@ -272,6 +272,7 @@ func (c *Cluster) catch(h *host, kind wire.Type, fn func()) {
 
 // tap sees all frames that are sent.
 func (c *Cluster) tap(from, to totem.NodeID, frame []byte) {
+	c.packets++
 	n := len(frame)
 	sample := uint64(frame[n-1]) | uint64(frame[n/2])<<8 | uint64(frame[n/3])<<16
 	if c.Plan.Key > 0 || c.files.Key > 0 || c.Plan.Transport == "knet" && c.rekeyed() {

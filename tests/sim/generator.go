@@ -142,11 +142,11 @@ func exhausted(dimension int, allowed func(choice) bool) bool {
 }
 
 // shuffled orders the options of a dimension by exponential times with their weights as rates. So the first of any subset is
-// chosen by weight.
+// chosen by weight. Those of weight 0 come last, in random order.
 func shuffled(seed uint64, dimension int) (order []choice) {
 	r, times := stream(seed, dimensions[dimension].name), []float64{}
 	for k, o := range dimensions[dimension].options {
-		order, times = append(order, choice{dimension, k}), append(times, r.ExpFloat64()/float64(o.weight))
+		order, times = append(order, choice{dimension, k}), append(times, r.ExpFloat64()/max(float64(o.weight), 1e-100))
 	}
 	slices.SortFunc(order, func(a, b choice) int { return cmp.Compare(times[a.option], times[b.option]) })
 	return order

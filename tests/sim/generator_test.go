@@ -66,6 +66,12 @@ func TestPairsOfOptions(t *testing.T) {
 		if a.dimension >= b.dimension || len(dimensions[a.dimension].options) == 1 || len(dimensions[b.dimension].options) == 1 {
 			continue
 		}
+		if dimensions[a.dimension].options[a.option].weight == 0 || dimensions[b.dimension].options[b.option].weight == 0 {
+			if n > 0 {
+				t.Errorf("%v and %v occur in %d seeds without a filter", a, b, n)
+			}
+			continue
+		}
 		conflict := slices.Contains(index().conflicts[a], b)
 		if conflict && n > 0 || !conflict && n < 100 {
 			t.Errorf("%v and %v occur in %d seeds; conflict: %t", a, b, n, conflict)
@@ -90,7 +96,7 @@ func TestFilterOnlyRestricts(t *testing.T) {
 			}
 		}
 	}
-	for _, bad := range []string{"nonsense", "yes", "udp links=2", "race old-release"} {
+	for _, bad := range []string{"nonsense", "yes", "udp links=2", "race old-release", "large kv", "switch nodes=3"} {
 		if _, err := ParseFilter(bad); err == nil {
 			t.Errorf("%q is accepted", bad)
 		}

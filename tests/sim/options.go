@@ -7,6 +7,7 @@ type dimension struct {
 }
 
 // An option is called dimension=value. Its function, if any, writes it into the plan, and draws its details.
+// An option of weight 0 is chosen only if a filter leaves no other.
 type option struct {
 	value  string
 	weight int
@@ -29,13 +30,17 @@ var dimensions = []dimension{
 	{"faults", []option{
 		{"random", 46, (*draw).randomFaults}, {"partial", 9, (*draw).partialFaults}, {"lasting", 12, (*draw).lastingFaults},
 		{"passing", 12, (*draw).passingFaults}, {"staged", 12, (*draw).stagedFaults}, {"race", 9, (*draw).race},
+		{eventLoss, 0, (*draw).lossEverywhere}, {eventRack, 0, (*draw).rackLoss}, {eventSwitch, 0, (*draw).switchRestart},
+		{eventColdStart, 0, (*draw).coldStart}, {eventRolling, 0, (*draw).rollingUpgrade},
 	}},
 	{"quorum", []option{
 		{"majority", 28, nil}, {"wait_for_all", 10, func(d *draw) { d.p.WaitForAll = true }},
 		{"two_node", 10, func(d *draw) { d.p.TwoNode = true }}, {"auto_tie_breaker", 10, func(d *draw) { d.p.AutoTieBreaker = true }},
 		{"last_man_standing", 10, (*draw).lastManStanding}, {"allow_downscale", 10, nil}, {"weighted", 10, nil}, {"qdevice", 12, nil},
 	}},
-	{"nodes", []option{{"1-2", 15, (*draw).fewNodes}, {"3", 35, nodes(3)}, {"4", 20, nodes(4)}, {"5+", 30, (*draw).manyNodes}}},
+	{"nodes", []option{
+		{"1-2", 15, (*draw).fewNodes}, {"3", 35, nodes(3)}, {"4", 20, nodes(4)}, {"5+", 30, (*draw).manyNodes}, {"large", 0, (*draw).largeNodes},
+	}},
 	always("votes", (*draw).votes),
 	{"transport", []option{{"knet", 60, transportNamed("knet")}, {"udpu", 25, nil}, {"udp", 15, transportNamed("udp")}}},
 	{"links", []option{{"1", 45, nil}, {"2", 33, links(2)}, {"3", 22, links(3)}}},
@@ -76,7 +81,14 @@ var conflicts = []struct{ these, those, reason string }{
 	{"race", "fencing=no nodes=3 nodes=4 nodes=5+ majority wait_for_all auto_tie_breaker last_man_standing allow_downscale weighted qdevice",
 		"only two quorate nodes with fencing race"},
 	{"old-release", "kv staged race", "that release has no key-value service, and does not guarantee what these scripts expect"},
+	{"large", "random partial lasting passing staged race", "these faults cost too much in a large ring"},
+	{filterEvents, "nodes=1-2 nodes=3 nodes=4 nodes=5+", "these are the events of a large ring"},
+	{"large", "two_node last_man_standing allow_downscale weighted qdevice c-nodes own-settings admin durable memory leases kv fencing old-release",
+		"the checks of a large ring assume equal corosync-go nodes, majority quorum and no service"},
+	{"rack switch cold-start", "sites tuned", "the limits on a membership change assume a LAN and the default keys"},
 }
+
+const filterEvents = "loss rack switch cold-start rolling-upgrade"
 
 // Filters that stand for the former modes.
 const (

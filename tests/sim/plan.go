@@ -34,6 +34,8 @@ type Plan struct {
 	Without int
 	// TokenMs is totem.token of each node; most plans have one value for all.
 	TokenMs []int
+	// Coefficient is token_coefficient. TokenMs includes its share.
+	Coefficient int
 	// Rates are the speeds of the nodes' clocks.
 	Rates []float64
 	// Own are settings of the section totem that single nodes have, such as "netmtu: 900; max_messages: 3"; by node.
@@ -62,6 +64,8 @@ type Plan struct {
 	During   []fault.Fault
 	Scenario ScenarioPlan
 	Traffic  faults.Traffic
+	// Event, if it has a name, happens instead.
+	Event EventPlan
 	// Calm and Rough are the network at rest and in bad times.
 	Calm, Rough simnet.Conditions
 	// Sites has the site of each node, and Distance is the further delay between two sites.
@@ -139,8 +143,8 @@ func (p *Plan) size(r *rand.Rand) int {
 // conf is the configuration file of a node.
 func (p *Plan) conf(id totem.NodeID) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "totem {\n  version: 2\n  cluster_name: sim\n  transport: %s\n  token: %d\n  token_coefficient: 0\n",
-		cmp.Or(p.Transport, "udpu"), p.TokenMs[id-1])
+	fmt.Fprintf(&b, "totem {\n  version: 2\n  cluster_name: sim\n  transport: %s\n  token: %d\n  token_coefficient: %d\n",
+		cmp.Or(p.Transport, "udpu"), p.TokenMs[id-1]-p.tokenShareMs(), p.Coefficient)
 	if p.Key > 0 {
 		fmt.Fprintf(&b, "  crypto_cipher: aes256\n  crypto_hash: sha256\n  key: %s\n", strings.Repeat(string(rune('a'+p.Key)), 128))
 	}

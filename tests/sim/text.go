@@ -36,6 +36,10 @@ import (
 //	scenario length 4s period 9s repeats 2 writer 3
 //	during loss node 3 direction inbound percent 50
 //
+// The event of a large ring has those of EventPlan:
+//
+//	event name switch for 20s spread 5s
+//
 // What Print writes, Parse reads to the same plan, and the same plan is the same run.
 
 // dashed is a name of Go or of a kind as it is written in a plan.
@@ -116,7 +120,7 @@ func printValue(v reflect.Value) string {
 		return strings.Join(sides, "|")
 	case faults.Batch:
 		return fmt.Sprintf("%dx%d", x.Count, x.Size)
-	case simnet.Conditions, ServicePlan, ScenarioPlan, faults.Traffic, fault.Fault:
+	case simnet.Conditions, ServicePlan, ScenarioPlan, EventPlan, faults.Traffic, fault.Fault:
 		var list []string
 		c := reflect.ValueOf(x)
 		for i := range c.NumField() {
@@ -258,7 +262,7 @@ func setValue(v reflect.Value, args []string) (err error) {
 		if *x = fault.Direction(slices.Index([]string{"two-way", "inbound", "outbound"}, one)); *x < 0 {
 			return fmt.Errorf("%q is no direction", one)
 		}
-	case *simnet.Conditions, *ServicePlan, *ScenarioPlan, *faults.Traffic, *fault.Fault:
+	case *simnet.Conditions, *ServicePlan, *ScenarioPlan, *EventPlan, *faults.Traffic, *fault.Fault:
 		if len(args)%2 != 0 {
 			return fmt.Errorf("%s has no value", args[len(args)-1])
 		}

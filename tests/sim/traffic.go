@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/service"
@@ -40,6 +41,11 @@ func (c *Cluster) elapsed() time.Duration { return c.world.Now().Sub(c.begin) }
 
 // startTraffic returns one client for each host, once all have joined their group.
 func (c *Cluster) startTraffic(t faults.Traffic) []*trafficClient {
+	return c.startTrafficBy(t, func() time.Duration { return c.exp(t.Interval / 20) })
+}
+
+// startTrafficBy is startTraffic with a function that draws the delay of a client's first write.
+func (c *Cluster) startTrafficBy(t faults.Traffic, delay func() time.Duration) []*trafficClient {
 	var all []*trafficClient
 	for _, h := range c.hosts {
 		h.nextPID++
@@ -51,7 +57,7 @@ func (c *Cluster) startTraffic(t faults.Traffic) []*trafficClient {
 	c.run(time.Second)
 	for _, k := range all {
 		k.state, k.trace, k.h.proc.watcher.notify = t.State, nil, k.quorum
-		c.world.After(c.exp(t.Interval/20), func() {
+		c.world.After(delay(), func() {
 			c.repeat(t.Interval, func() {
 				if len(k.conn.ring) <= window {
 					k.write(t.Size)
@@ -180,8 +186,10 @@ func (k *trafficClient) event(msg []byte) {
 	}
 }
 
+// join uses further groups for the nodes that do not fit into the first.
 func (k *trafficClient) join() {
-	k.conn.send(ipcmsg.CPGJoinRequest{Group: []byte("traffic"), PID: k.conn.pid}.Append(nil))
+	group := "traffic" + strings.Repeat("+", int(k.h.id-1)/ipcmsg.CPGMembersMax)
+	k.conn.send(ipcmsg.CPGJoinRequest{Group: []byte(group), PID: k.conn.pid}.Append(nil))
 }
 
 func (k *trafficClient) reply(msg []byte) {
