@@ -577,12 +577,13 @@ func (c *Cluster) result() *Result {
 // judgeEnd compares what each daemon says of the nodes and the groups to what is.
 func (c *Cluster) judgeEnd() {
 	for _, h := range c.hosts {
-		for _, o := range c.hosts {
-			if h.up() {
-				if got := h.proc.value(fmt.Sprintf("runtime.members.%d.status", o.id)); got != "joined" {
-					c.violate("cmap", "%v says that node %d is %q", h, o.id, got)
-					return // a daemon that does not answer would cost a timeout for each pair of nodes
-				}
+		if !h.up() {
+			continue
+		}
+		for i, got := range h.proc.memberStates() {
+			if got != "joined" {
+				c.violate("cmap", "%v says that node %d is %q", h, i+1, got)
+				return // a daemon that does not answer would cost a timeout for each node
 			}
 		}
 	}
@@ -665,11 +666,19 @@ func (p *proc) membership(group string) []history.Member {
 	return out
 }
 
-// value reads a key of a daemon's map as text.
-func (p *proc) value(key string) string {
-	r, err := ipcmsg.ParseCmapGetResponse(p.answer(service.CMAP, ipcmsg.CmapGetRequest{Key: []byte(key), ValueLen: 256}.Append(nil)))
-	if err != nil {
-		p.c.violate("ipc", "%v: reading %s: %v", p.h, key, err)
+// memberStates reads the status of all nodes from a daemon's map, at once. It is empty where the daemon does not respond.
+func (p *proc) memberStates() []string {
+	states, awaited := make([]string, len(p.c.hosts)), len(p.c.hosts)
+	for i := range states {
+		key := fmt.Sprintf("runtime.members.%d.status", i+1)
+		p.ask(service.CMAP, ipcmsg.CmapGetRequest{Key: []byte(key), ValueLen: 256}.Append(nil), func(answer []byte) {
+			r, err := ipcmsg.ParseCmapGetResponse(answer)
+			if err != nil {
+				p.c.violate("ipc", "%v: reading %s: %v", p.h, key, err)
+			}
+			states[i], awaited = strings.TrimRight(string(r.Value), "\x00"), awaited-1
+		})
 	}
-	return strings.TrimRight(string(r.Value), "\x00")
+	p.c.runUntil(p.c.bound(), func() bool { return awaited == 0 })
+	return states
 }

@@ -22,6 +22,8 @@ type EventPlan struct {
 	For time.Duration
 	// Spread is the time within which the ports return, the hosts boot, or the daemons are upgraded live.
 	Spread time.Duration
+	// Resolve is how much later than its two ports a path works at most. ARP repeats its requests once a second.
+	Resolve time.Duration
 	// Count nodes from Node on are in the rack, or are restarted.
 	Node, Count int
 	// Restart cuts the power of the rack instead of its uplink, or restarts the daemons instead of upgrading them live.
@@ -54,7 +56,7 @@ func (c *Cluster) runEvent() *Result {
 	if !r.form() {
 		return c.Judge()
 	}
-	r.traffic = c.startTrafficBy(c.Plan.Traffic, func() time.Duration { return time.Duration(c.rnd.Float64() * float64(c.Plan.Traffic.Interval)) })
+	r.traffic = c.startTrafficBy(c.Plan.Traffic, func() time.Duration { return r.within(c.Plan.Traffic.Interval) })
 	run, packets := clients.Run{From: c.elapsed()}, c.packets
 	c.run(c.Plan.Traffic.Interval)
 	c.Trouble()
@@ -156,10 +158,23 @@ func (r *largeRun) restartSwitch() {
 	}
 	r.run(r.For)
 	r.inRandomOrder(func(h *host) {
-		r.unplug(h, false)
-		r.endOutage(h)
+		r.unplugged[h] = false
+		for _, o := range r.hosts {
+			if o != h && !r.unplugged[o] {
+				r.world.After(r.within(r.Resolve), func() {
+					r.links.Cut(h.id, o.id, false)
+					r.links.Cut(o.id, h.id, false)
+				})
+			}
+		}
+		r.world.After(r.Resolve, func() { r.endOutage(h) })
 	})
 	r.expectOneRing(mergeLimit, "the last port has returned")
+}
+
+// within returns a random duration up to d.
+func (r *largeRun) within(d time.Duration) time.Duration {
+	return time.Duration(r.rnd.Float64() * float64(d))
 }
 
 func (r *largeRun) upgradeInTurn() {

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -16,9 +15,15 @@ const (
 
 // largeNodes draws 8 to 128 nodes. The cost of a run grows faster than the square of its size, so most rings are small.
 func (d *draw) largeNodes() {
-	d.p.Nodes = int(math.Round(8 * math.Pow(16, math.Pow(d.Float64(), 3))))
-	if d.oneIn(200) {
-		d.p.Nodes = 128
+	switch percent := d.IntN(100); {
+	case percent < 62:
+		d.p.Nodes = 8 + d.IntN(9)
+	case percent < 87:
+		d.p.Nodes = 17 + d.IntN(16)
+	case percent < 96:
+		d.p.Nodes = 33 + d.IntN(32)
+	default:
+		d.p.Nodes = min(65+d.IntN(72), 128)
 	}
 }
 
@@ -60,10 +65,16 @@ func (d *draw) rackLoss() {
 	d.event(EventPlan{Name: eventRack, For: away.Round(time.Millisecond), Node: 1 + d.IntN(n), Count: 2 + d.IntN(n/3-1), Restart: d.oneIn(2)})
 }
 
-// switchRestart lets the ports return before the token timeout, during the consensus timeout, or to rings of one node.
+// switchRestart lets the ports return before the token timeout, during the consensus timeout, or to rings of one node. In half of
+// the plans, the consensus timeout expires while they return.
 func (d *draw) switchRestart() {
-	down := time.Duration((0.1 + 1.4*d.Float64()) * float64(d.p.scenario().FailureTimeout()))
-	d.event(EventPlan{Name: eventSwitch, For: down.Round(time.Millisecond), Spread: pick(d.Rand, 0, time.Second, 5*time.Second, 5*time.Second)})
+	e := EventPlan{Name: eventSwitch, Spread: pick(d.Rand, 0, time.Second, 5*time.Second, 5*time.Second), Resolve: pick(d.Rand, 0, time.Second)}
+	timeout := d.p.scenario().FailureTimeout()
+	if e.For = time.Duration((0.1 + 1.9*d.Float64()) * float64(timeout)); d.oneIn(2) {
+		e.For = timeout - time.Duration(d.Float64()*float64(min(e.Spread+e.Resolve, timeout)))
+	}
+	e.For = e.For.Round(time.Millisecond)
+	d.event(e)
 }
 
 func (d *draw) coldStart() {
