@@ -11,6 +11,13 @@ import (
 	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
+// TestLargePlans runs the rings of 256 nodes, which take minutes.
+func TestLargePlans(t *testing.T) {
+	if harness.Has(harness.Long) {
+		runPlans(t, "testdata/large/*.plan")
+	}
+}
+
 // Guards large rings against storms of JOINs: many nodes that start at once become one ring, and five that die at once are out in the
 // time that token and consensus take.
 func TestLargeRings(t *testing.T) {

@@ -456,8 +456,10 @@ func TestWhatSynchronisationLeaves(t *testing.T) {
 }
 
 // Guards what seeds have found: the plans in testdata say what, in their first lines.
-func TestPlans(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.plan")
+func TestPlans(t *testing.T) { runPlans(t, "testdata/*.plan") }
+
+func runPlans(t *testing.T, pattern string) {
+	files, err := filepath.Glob(pattern)
 	if err != nil || len(files) == 0 {
 		t.Fatal("no plans: ", err)
 	}
