@@ -2,7 +2,7 @@
 
 FUZZTIME   ?= 10s
 # Each step is the arguments of one make.
-LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-constants sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
+LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-large sim-constants sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
 export WITH SEEDS SEED FIRST LOG DURATION
 
 # $(call run,TAGS,ARGUMENTS) is go test with a summary. Tests mostly wait, so many run at once; the harness limits the load.
@@ -16,7 +16,7 @@ LONGEST := $(addprefix ./tests/,capi interop netns packages platforms sim)
 GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop
-.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-constants sim-config sim-mutants admin chaos soak compare bench microbench
+.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-large sim-constants sim-config sim-mutants admin chaos soak compare bench microbench
 $(TIERS): SHELL := bash
 $(TIERS): .SHELLFLAGS := -o pipefail -c
 
@@ -84,6 +84,9 @@ sim: ## deterministic simulation: SEEDS=n clusters starting at seed FIRST, or re
 
 sim-modes: ## make sim with 20,000 SEEDS, in which each pair of options occurs 100 times
 	$(MAKE) sim SEEDS=$(or $(SEEDS),20000)
+
+sim-large: ## make sim with 1,000 SEEDS of 8 to 128 nodes; make test-slow has the rings of 256
+	$(MAKE) sim WITH="large $(WITH)" SEEDS=$(or $(SEEDS),1000)
 
 sim-constants: ## the simulation with each constant of docs/constants.md halved and doubled, for SEEDS (default 100) seeds each
 	SEEDS=$(or $(SEEDS),100) $(GO) test -count=1 -timeout 0 -tags system,long -v -run 'TestSafetyWithOtherConstants$$' ./tests/sim

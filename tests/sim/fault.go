@@ -279,7 +279,7 @@ func (c *Cluster) tap(from, to totem.NodeID, frame []byte) {
 		sample = 0 // encrypted bytes are never the same
 	}
 	c.mix(uint64(from)<<32|uint64(to), uint64(n), sample)
-	if c.world.Pending() > maxPending && !c.stormed {
+	if c.world.Pending() > maxPending+c.Plan.pingRound() && !c.stormed {
 		panic(storm{})
 	}
 	if len(c.armed) == 0 {

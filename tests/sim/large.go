@@ -30,6 +30,14 @@ type EventPlan struct {
 	Restart bool
 }
 
+// pingRound is the number of packets under way when all nodes of a large ring ping each other at once. They are no storm.
+func (p *Plan) pingRound() int {
+	if p.Event.Name == "" || p.Transport != "knet" {
+		return 0
+	}
+	return p.Nodes * p.Nodes * max(p.Links, 1)
+}
+
 // largeRun is a cluster during an event.
 type largeRun struct {
 	episode
@@ -130,7 +138,7 @@ func (r *largeRun) loseRack() {
 		}
 	}
 	from, reconnect := r.elapsed(), r.partition(nil, &Fault{Groups: [][]int{rest, rack}})
-	if r.For >= r.stallLimit() {
+	if r.For >= r.Plan.scenario().FailureTimeout()+mergeLimit {
 		r.expectRingOf(rest)
 	}
 	r.run(max(from+r.For-r.elapsed(), 0))

@@ -37,7 +37,11 @@ func (r *largeRun) endOutage(h *host) {
 	clear(r.outages)
 }
 
-func (r *largeRun) stallLimit() time.Duration { return r.Plan.scenario().StallLimit() }
+// stallLimit is that of package contract, and the rotations of a membership change, which take seconds in the largest rings.
+func (p *Plan) stallLimit() time.Duration {
+	const rotations = 60
+	return p.scenario().StallLimit() + rotations*time.Duration(p.Nodes)*p.Calm.Delay
+}
 
 // rings describes the cluster by the sizes of its rings. The states of all nodes would fill pages.
 func (r *largeRun) rings() string {
@@ -73,8 +77,8 @@ func (r *largeRun) expectRingOf(nodes []int) {
 		h := r.hosts[id-1]
 		return !h.serves() || h.proc.watcher == nil || !h.proc.watcher.last.Quorate || len(h.proc.watcher.last.View) != len(nodes)
 	}
-	if !r.runUntil(r.stallLimit(), func() bool { return !slices.ContainsFunc(nodes, lagging) }) && !r.stormed {
-		r.violate("long-stall", "%d nodes have no ring %v after the loss of the others: %s", len(nodes), r.stallLimit(), r.rings())
+	if !r.runUntil(r.Plan.stallLimit(), func() bool { return !slices.ContainsFunc(nodes, lagging) }) && !r.stormed {
+		r.violate("long-stall", "%d nodes have no ring %v after the loss of the others: %s", len(nodes), r.Plan.stallLimit(), r.rings())
 	}
 }
 
@@ -107,7 +111,7 @@ func (r *largeRun) judgeClients(run clients.Run) {
 			healthy = append(healthy, i+1)
 		}
 	}
-	score, limit := run.Score(healthy), r.stallLimit()+r.Plan.Traffic.Interval
+	score, limit := run.Score(healthy), r.Plan.stallLimit()+r.Plan.Traffic.Interval
 	r.log(nil, "score", "%v", score)
 	if r.applies(checkCommits, exemption{len(r.hosts) > ipcmsg.CPGMembersMax, "the clients do not fit into one process group"}) {
 		if score.Lost > 0 {

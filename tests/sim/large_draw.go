@@ -58,7 +58,7 @@ func (d *draw) lossEverywhere() {
 
 // rackLoss takes up to a third of the nodes away, mostly for long enough that the others must continue without them.
 func (d *draw) rackLoss() {
-	n, away := d.p.Nodes, d.p.scenario().StallLimit()+d.exp(3*time.Second)
+	n, away := d.p.Nodes, d.p.scenario().FailureTimeout()+mergeLimit+d.exp(3*time.Second)
 	if d.oneIn(4) {
 		away = between(d.Rand, time.Second, away)
 	}

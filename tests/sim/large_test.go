@@ -63,7 +63,7 @@ func TestPacketsGrowLinearly(t *testing.T) {
 func TestChecksOfLargeRings(t *testing.T) {
 	for lines, want := range map[string][]string{
 		"event name loss for 20s\nat 1s kill node 3 for 15s":                        {"healthy-evicted", "healthy-reset"},
-		"event name switch for 1s\nat 1s deaf-node node 3 for 15s":                  {"healthy-evicted"},
+		"event name switch for 1s\nat 500ms leave node 3 for 15s":                   {"healthy-evicted"},
 		"event name switch for 20s resolve 10s":                                     {"slow-merge"},
 		"event name rack for 20s node 1 count 2\nat 8s pause node 5 time 6s":        {"long-stall"},
 		"event name rolling-upgrade spread 5s\nat 1s leave node 3 for 1s":           {"handover"},
