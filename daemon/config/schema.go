@@ -129,7 +129,7 @@ var Schema = []Key{
 	{Name: "totem.token_coefficient", Type: u32, Default: "650", Unit: "ms", Zero: true, Help: `
 		Time added to token for each node beyond the second in the nodelist, also when token is set explicitly. It lets
 		the timeout grow with the ring. Set 0 if failure detection must take the same time at any cluster size, for
-		example to stay below a watchdog timeout.`},
+		example to stay below a watchdog timeout. corosyncctl init writes 25.`},
 	{Name: "totem.token_warning", Type: u32, Default: "75", Unit: "percent", Runtime: true, Zero: true, Range: "0..100", Help: `
 		Share of the token timeout after which the daemon logs "Token has not been received"; 0 disables the message. It
 		does not affect membership. Lower it to see how close delays come to the timeout. Below token_retransmit, an
@@ -182,7 +182,8 @@ var Schema = []Key{
 	{Name: "totem.seqno_unchanged_const", Type: u32, Default: "30", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations without a new message after which the ring counts as idle and the token is held. A
 		higher value keeps the token moving between sparse messages, which avoids the latency of cancelling the hold and
-		costs CPU time on all nodes.`},
+		costs CPU time on all nodes. If no member sets the key or runs upstream or an earlier release, the token of a
+		LAN is held as soon as all members have all messages.`},
 	{Name: "totem.heartbeat_failures_allowed", Type: u32, Default: "0", Runtime: true, Zero: true, Reload: Restart, Help: `
 		Enables a second, shorter token loss timer of heartbeat_failures_allowed * token_retransmit + max_network_delay;
 		0 disables it. No extra packets are sent. The timer is computed at startup, and is disabled unless it is shorter
@@ -206,7 +207,8 @@ var Schema = []Key{
 		Number of token visits for which a message must be missing before the node requests its retransmission. A lower
 		value repairs loss sooner. Raise it if the network delivers messages later than the token, as some switches do
 		with multicast, and the log shows "Retransmit List" without real loss. With the default, a lightly loaded ring
-		without upstream daemons waits only for two visits and 2 ms, if that is sooner.`},
+		without upstream daemons waits only for two visits and 2 ms, if that is sooner. Such a ring also requests missing
+		messages directly, unless the value is above 5.`},
 	{Name: "totem.netmtu", Type: u32, Default: "1500; with knet: 65536", Unit: "bytes", Reload: Fixed, Help: `
 		Size limit of a Totem frame; larger messages are fragmented. With udp and udpu, lower it for a tunnel, or raise
 		it for jumbo frames if every node and switch supports them; frames that exceed the path MTU can stall the ring.

@@ -9,7 +9,7 @@ import (
 
 // The values of token_coefficient that corosyncctl init writes, and that apply without the key.
 const (
-	initCoefficient    = 125
+	initCoefficient    = 25
 	defaultCoefficient = 650
 )
 

@@ -40,9 +40,10 @@ func (r *repairs) round(now clock.Instant, self totem.NodeID, members nodeSet, a
 	return to, 1 << min(r.stuck/tuning.Streak, mostDoublings)
 }
 
-// repairsDirectly reports whether direct requests are in use.
+// repairsDirectly reports whether direct requests are in use. A raised miss_count_const says that the network delays messages.
 func (m *Machine) repairsDirectly() bool {
-	return m.short != nil && m.flow.tokenGoesFirst(m.members.state, m.members.memb) && !m.flow.loaded && m.flow.unloadedRotation() > 0
+	return m.short != nil && m.flow.tokenGoesFirst(m.members.state, m.members.memb) && !m.flow.loaded && m.flow.unloadedRotation() > 0 &&
+		m.cfg.MissCountConst <= defaultMissCount
 }
 
 // hop is the mean time from one member to the next.
