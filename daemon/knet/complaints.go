@@ -41,7 +41,7 @@ func (c *complaint) note(now clock.Instant) (count uint64, tell bool) {
 
 // source finds who has an address, and its complaint.
 func (h *Handle) source(lo *local, from netip.Addr) (string, *complaint, *link) {
-	for _, n := range h.hosts {
+	for _, n := range h.byAddr[from] {
 		l := n.links[lo.id]
 		if l == nil || l.addr.Addr() != from {
 			if l = n.at(from); l == nil {

@@ -46,10 +46,13 @@ func (n *host) trust() trust {
 // lost doubts the links that have carried a message in vain, to a host or to one of all.
 func (h *Handle) lost(to NodeID) {
 	now := h.env.Turns.Now()
-	for _, n := range h.hosts {
-		if to != 0 && to != n.ID {
-			continue
-		}
+	hosts := h.hosts
+	if n := h.byID[to]; n != nil {
+		hosts = []*host{n}
+	} else if to != 0 {
+		hosts = nil
+	}
+	for _, n := range hosts {
 		for _, l := range h.set.Policy.choose(nil, n, h.routes.turn) {
 			h.suspect(l, now)
 		}
@@ -85,6 +88,7 @@ func (h *Handle) suspect(l *link, now clock.Instant) {
 		l.spare = 0
 	}
 	l.doubt, l.spared = now, l.spare != 0
+	l.host.touch()
 	h.routes.stale = true
 	if l.spared && l.host.trust() == trusted {
 		h.log.Infof("link: host: %d link: %d is losing packets; preferring other links for %g s", l.host.ID, l.local.id, l.spare.Seconds())

@@ -47,6 +47,8 @@ type Handle struct {
 	locals [MaxLinks]*local
 	hosts  []*host // by id
 	byID   map[NodeID]*host
+	byAddr map[netip.Addr][]*host // each list by id
+	busy   []*host                // see busyHosts
 	pool   reassembly.Pool
 	crypt  crypt
 
@@ -70,6 +72,7 @@ type Handle struct {
 // host is another node.
 type host struct {
 	Host   `handover:"-"`
+	idle   idle             `handover:"-"`
 	handle *Handle          `handover:"-"`
 	links  [MaxLinks]*link  `handover:"-"`
 	rx     *reassembly.Peer `handover:"rx"`
@@ -195,6 +198,7 @@ func (h *Handle) applyHosts() {
 		}
 		delete(old, s.ID)
 		n.Host, n.runs.Vetting = s, h.set.Vetting
+		n.touch()
 		h.byID[s.ID] = n
 		h.hosts = append(h.hosts, n)
 		for i := range n.links {
@@ -210,6 +214,14 @@ func (h *Handle) applyHosts() {
 		n.rx.Clear(0)
 	}
 	slices.SortFunc(h.hosts, func(a, b *host) int { return int(a.ID) - int(b.ID) })
+	h.byAddr = map[netip.Addr][]*host{}
+	for _, n := range h.hosts {
+		for _, l := range n.links {
+			if l != nil && n.at(l.addr.Addr()) == l {
+				h.byAddr[l.addr.Addr()] = append(h.byAddr[l.addr.Addr()], n)
+			}
+		}
+	}
 }
 
 // Close leaves the network. Nothing is handed over after it.
@@ -239,15 +251,15 @@ func (h *Handle) tick() {
 		return
 	}
 	now := h.env.Turns.Now()
-	next := clock.Never
+	busy, next := h.busyHosts(now)
 	for _, lo := range h.locals {
 		if lo != nil && lo.socket == nil && lo.state.Usable() {
 			lo.open()
 			next = min(next, lo.retry)
 		}
 	}
-	retry := h.lostLinkDue(now)
-	for _, n := range h.hosts {
+	retry := lostLinkDue(busy, now)
+	for _, n := range busy {
 		for _, l := range n.links {
 			if l == nil || l.local.socket == nil {
 				continue
@@ -255,9 +267,10 @@ func (h *Handle) tick() {
 			h.check(l, now, retry)
 			next = min(next, l.next())
 		}
+		n.rest()
 	}
 	h.flush()
-	h.alarmAt = min(next, h.checkRoutes(now))
+	h.alarmAt = min(next, h.checkRoutes(busy, now))
 	h.alarm.Set(h.alarmAt)
 	h.sendPending()
 }

@@ -90,6 +90,7 @@ func (l *link) configure() {
 		l.settledLength, l.formerLength = 0, 0 // they hold only for one overhead and interface MTU
 	}
 	l.mtu.Set(set)
+	l.host.touch()
 	h.routes.stale = true
 }
 
@@ -103,9 +104,9 @@ func (l *link) next() clock.Instant {
 }
 
 // lostLinkDue reports whether it is time to ping a lost link. The others are then pinged early, so that they come to share one timer.
-func (h *Handle) lostLinkDue(now clock.Instant) bool {
+func lostLinkDue(hosts []*host, now clock.Instant) bool {
 	due := func(l *link) bool { return l != nil && l.live.Lost() && l.local.socket != nil && l.live.Due(now) }
-	return slices.ContainsFunc(h.hosts, func(n *host) bool { return slices.ContainsFunc(n.links[:], due) })
+	return slices.ContainsFunc(hosts, func(n *host) bool { return slices.ContainsFunc(n.links[:], due) })
 }
 
 // check sends the ping and the probe that are due, and takes the link down if answers are missing. retry is the result of lostLinkDue.
@@ -192,6 +193,7 @@ func (h *Handle) ended(l *link, why string) {
 
 // changed follows a host with other links than before.
 func (h *Handle) changed(n *host) {
+	n.touch()
 	h.routes.stale = true
 	use := h.set.Policy.preferred(n)
 	n.best = best(use)

@@ -181,11 +181,12 @@ func (lo *local) changed(s net.State) {
 // fault takes the reason why a datagram did not arrive.
 func (lo *local) fault(f net.Fault) {
 	h := lo.handle
-	for _, n := range h.hosts {
+	for _, n := range h.byAddr[f.To.Addr().Unmap()] {
 		l := n.links[lo.id]
 		if l == nil || l.addr.Addr() != f.To.Addr().Unmap() {
 			continue
 		}
+		n.touch()
 		errno, _ := f.Err.(unix.Errno)
 		if !f.Remote {
 			if errno == unix.EMSGSIZE {

@@ -152,6 +152,7 @@ func (h *Handle) packet(lo *local, p []byte, from netip.Addr, next bool) error {
 	if next || t == packet.Ping && h.crypt.phase == prepared {
 		h.noteAhead(n, next)
 	}
+	n.touch()
 	size := uint64(len(p))
 	switch t {
 	case packet.Ping:

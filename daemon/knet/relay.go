@@ -1,6 +1,7 @@
 package knet
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -30,6 +31,9 @@ var probeRequest, probeReply = []byte{0}, []byte{1}
 func (h *Handle) SetRelay(enabled bool) {
 	if h.relay.enabled != enabled {
 		h.relay.enabled = enabled
+		for _, n := range h.hosts {
+			n.touch()
+		}
 		h.wakeAt(h.env.Turns.Now())
 	}
 }
@@ -59,15 +63,15 @@ func (n *host) direct(now clock.Instant) relay.Direct {
 	return state
 }
 
-// checkRoutes queues the probes that are due, and returns when it has to run again.
-func (h *Handle) checkRoutes(now clock.Instant) clock.Instant {
+// checkRoutes queues the probes that are due for some hosts, and returns when it has to run again.
+func (h *Handle) checkRoutes(hosts []*host, now clock.Instant) clock.Instant {
 	var searches relay.Searches
-	for _, n := range h.hosts {
+	for _, n := range hosts {
 		h.updateRoute(n, now, 0)
 		searches.Add(now, &n.route)
 	}
 	next := clock.Never
-	for _, n := range h.hosts {
+	for _, n := range hosts {
 		due := n.route.Due(now, searches)
 		if due.Keepalive {
 			h.queueRelayed(n.via(), n.ID, packet.RelayProbe, probeRequest)
@@ -140,15 +144,22 @@ func (h *Handle) sendRelayed(messages []Message) {
 // each other as their relay, and would then drop each other's messages.
 func (h *Handle) transmitHops(hops []Message) {
 	r := &h.routes
-	own := len(r.links)
+	var avoided []*link
 	for _, n := range h.relay.active {
 		if slices.ContainsFunc(hops, func(m Message) bool { return m.To == n.ID }) {
-			r.links = h.set.Policy.carriers(r.links, n, r.turn)
+			avoided = h.set.Policy.carriers(avoided, n, r.turn)
 		}
 	}
+	if len(avoided) == 0 {
+		h.transmit(hops)
+		return
+	}
+	own := r.links
+	r.links = slices.Concat(own, avoided)
+	slices.SortStableFunc(r.links, func(a, b *link) int { return cmp.Compare(a.host.ID, b.host.ID) })
 	r.fit()
 	h.transmit(hops)
-	r.links = r.links[:own]
+	r.links = own
 	r.fit()
 }
 

@@ -1,6 +1,7 @@
 package knet
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -38,11 +39,11 @@ const (
 // routes are the links that messages to all hosts take now.
 type routes struct {
 	stale bool
-	turn  int // batches sent, for RoundRobin
-	links []*link
-	size  int  // the smallest fragment size of them
-	whole int  // see Whole
-	zstd  bool // all of the hosts understand zstd
+	turn  int     // batches sent, for RoundRobin
+	links []*link // ordered by host ID
+	size  int     // the smallest fragment size of them
+	whole int     // see Whole
+	zstd  bool    // all of the hosts understand zstd
 }
 
 // output builds packets in one buffer that is used again and again.
@@ -94,14 +95,17 @@ func (r *routes) fit() {
 // Send, and 0 before the first.
 func (h *Handle) Whole() int { return h.routes.whole }
 
-func (r *routes) reach(id NodeID) bool {
-	for _, l := range r.links {
-		if l.host.ID == id {
-			return true
-		}
+// to returns the links to one host.
+func (r *routes) to(id NodeID) []*link {
+	first, _ := slices.BinarySearchFunc(r.links, id, func(l *link, id NodeID) int { return cmp.Compare(l.host.ID, id) })
+	end := first
+	for end < len(r.links) && r.links[end].host.ID == id {
+		end++
 	}
-	return false
+	return r.links[first:end]
 }
+
+func (r *routes) reach(id NodeID) bool { return len(r.to(id)) > 0 }
 
 // Send sends messages. To each host they leave in the order of the slice, which its duplicate window relies on. Messages to
 // hosts that cannot be reached are dropped.
@@ -258,14 +262,18 @@ func (h *Handle) address(all int, last NodeID) {
 	if len(o.sealed) == 0 {
 		return
 	}
-	h.count(all, last)
+	links := h.routes.links
+	if all == 0 {
+		links = h.routes.to(last)
+	}
+	h.count(links, all, last)
 	for _, lo := range h.locals {
 		if lo == nil {
 			continue
 		}
 		begun := false
 		var end *link
-		for _, l := range h.routes.links {
+		for _, l := range links {
 			switch {
 			case l.local != lo:
 			case l.host.ID == last:
@@ -309,7 +317,7 @@ func (lo *local) run(frames [][]byte) {
 }
 
 // count adds the packets to the counters of the links that carry them.
-func (h *Handle) count(all int, last NodeID) {
+func (h *Handle) count(links []*link, all int, last NodeID) {
 	o := &h.out
 	var first, total uint64
 	firstFull := len(o.sealed) // the first packet that needs the whole path MTU
@@ -322,7 +330,7 @@ func (h *Handle) count(all int, last NodeID) {
 			firstFull = min(firstFull, i)
 		}
 	}
-	for _, l := range h.routes.links {
+	for _, l := range links {
 		n, bytes := all, first
 		if l.host.ID == last {
 			n, bytes = len(o.sealed), total
@@ -332,9 +340,11 @@ func (h *Handle) count(all int, last NodeID) {
 		l.stats.TxDataBytes += bytes
 		if firstFull < n && h.routes.size == l.told {
 			l.mtu.Used()
-			if l.next() < h.alarmAt {
-				h.wake(l)
+			next := l.next()
+			if next < l.host.idle.next {
+				l.host.touch()
 			}
+			h.wakeAt(next)
 		}
 	}
 }

@@ -139,6 +139,7 @@ func (h *Handle) ClearStats() {
 	h.stats = counters{}
 	h.own.reset()
 	for _, n := range h.hosts {
+		n.touch() // after a live upgrade, the timeout depends on the latency
 		for _, l := range n.links {
 			if l != nil {
 				l.stats = LinkStats{}

@@ -138,10 +138,8 @@ func (t *Tunnel) transmit(n *host, now clock.Instant) {
 	t.dequeue(q, count)
 	if !q.window.Open() {
 		var roundTrip, timeout time.Duration // of the slowest link that carries the traffic
-		for _, l := range t.h.routes.links {
-			if l.host == n {
-				roundTrip, timeout = max(roundTrip, l.live.RoundTrip()), max(timeout, l.live.ResponseTimeout())
-			}
+		for _, l := range t.h.routes.to(n.ID) {
+			roundTrip, timeout = max(roundTrip, l.live.RoundTrip()), max(timeout, l.live.ResponseTimeout())
 		}
 		t.h.requestEcho(n, firstWindowProbe+q.window.Round(), q.window.Probe(now, roundTrip, timeout))
 	}

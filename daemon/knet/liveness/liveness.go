@@ -94,10 +94,16 @@ func (l *Link) interval() time.Duration {
 
 // Due reports whether it is time for a ping. One that is nearly due counts, so that the pings of several links go
 // out in one turn of the owner.
-func (l *Link) Due(now clock.Instant) bool {
+func (l *Link) Due(now clock.Instant) bool { return now >= l.DueAt() }
+
+// DueAt returns the instant from which Due is true.
+func (l *Link) DueAt() clock.Instant {
 	const near = 8
+	if l.pinged == 0 {
+		return 0
+	}
 	d := l.interval()
-	return l.pinged == 0 || now.Sub(l.pinged) >= d-d/near
+	return l.pinged.Add(d - d/near)
 }
 
 // Lost reports whether the link has been up, and has not responded since it went down.
