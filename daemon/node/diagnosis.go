@@ -269,11 +269,9 @@ func (n *Node) registerDiagnosis(r *stats.Registry) {
 	})
 	if t, ok := n.transport.(*knet.Transport); ok {
 		r.Register(prefixLinks, func(o *stats.Out) {
-			t.KnetLinks(func(id totem.NodeID, link int, l knetlib.LinkStats) {
-				if o.Under(fmt.Sprintf("node%d.link%d.", id, link)) {
-					o.Uint32("ping_loss", l.PingLoss)
-					o.Uint32("round_trip", l.RoundTrip)
-				}
+			linkStats(o, prefixLinks, t, func(l knetlib.LinkStats) {
+				o.Uint32("ping_loss", l.PingLoss)
+				o.Uint32("round_trip", l.RoundTrip)
 			})
 		})
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -137,11 +138,24 @@ func knetStats(o *stats.Out, t *knet.Transport) {
 	if o.Under("handle.") {
 		o.Fields(t.KnetStats())
 	}
-	t.KnetLinks(func(id totem.NodeID, link int, l knetlib.LinkStats) {
+	linkStats(o, stats.PrefixKnet, t, func(l knetlib.LinkStats) { o.Fields(l) })
+}
+
+// linkStats calls emit below nodeN.linkM. for each link that is wanted. Clients read keys one by one, so a key that names
+// a node must not cost a pass over the others.
+func linkStats(o *stats.Out, prefix string, t *knet.Transport, emit func(knetlib.LinkStats)) {
+	each := func(id totem.NodeID, link int, l knetlib.LinkStats) {
 		if o.Under(fmt.Sprintf("node%d.link%d.", id, link)) {
-			o.Fields(l)
+			emit(l)
 		}
-	})
+	}
+	below, inside := strings.CutPrefix(o.Wanted(), prefix)
+	node, _, complete := strings.Cut(below, ".")
+	if !inside || !complete {
+		t.KnetLinks(each)
+	} else if id, err := strconv.ParseUint(strings.TrimPrefix(node, "node"), 10, 16); err == nil {
+		t.KnetLinksTo(totem.NodeID(id), each)
+	}
 }
 
 // Stats returns the statistics map, to which the process adds its own keys.

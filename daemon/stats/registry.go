@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
@@ -324,22 +325,37 @@ func (o *Out) String(name, v string) {
 // Durations are in milliseconds.
 func (o *Out) Fields(counters any) {
 	v := reflect.Indirect(reflect.ValueOf(counters))
-	for i := range v.NumField() {
-		name, ok := v.Type().Field(i).Tag.Lookup("stat")
-		if !ok {
+	for i, name := range statNames(v.Type()) {
+		if name == "" {
 			continue
 		}
-		switch n := v.Field(i).Interface().(type) {
-		case bool:
-			o.Bool(name, n)
-		case uint32:
-			o.Uint32(name, n)
-		case uint64:
-			o.Uint64(name, n)
-		case time.Duration:
-			o.Uint64(name, uint64(n.Milliseconds()))
+		switch f := v.Field(i); f.Type() {
+		case reflect.TypeFor[bool]():
+			o.Bool(name, f.Bool())
+		case reflect.TypeFor[uint32]():
+			o.Uint32(name, uint32(f.Uint()))
+		case reflect.TypeFor[uint64]():
+			o.Uint64(name, f.Uint())
+		case reflect.TypeFor[time.Duration]():
+			o.Uint64(name, uint64(time.Duration(f.Int()).Milliseconds()))
 		default:
 			panic("stats: " + name + " has a type that cmap does not support")
 		}
 	}
+}
+
+// namesByType keeps the results of statNames. Parsing the tags costs several times as much as reading the values.
+var namesByType sync.Map
+
+// statNames returns the stat tag of each field of a struct.
+func statNames(t reflect.Type) []string {
+	if names, ok := namesByType.Load(t); ok {
+		return names.([]string)
+	}
+	names := make([]string, t.NumField())
+	for i := range names {
+		names[i] = t.Field(i).Tag.Get("stat")
+	}
+	namesByType.Store(t, names)
+	return names
 }

@@ -76,11 +76,15 @@ func (t *Transport) KnetStats() knet.HandleStats { return t.handle.Stats() }
 // KnetLinks calls each for every link to every node, this one among them, in the order of the configuration.
 func (t *Transport) KnetLinks(each func(id totem.NodeID, link int, s knet.LinkStats)) {
 	for i := range t.set.Members {
-		id := t.set.Members[i].ID
-		for link := range totem.MaxLinks {
-			if s := t.handle.Link(knet.NodeID(id), link); s.Enabled {
-				each(id, link, s.LinkStats)
-			}
+		t.KnetLinksTo(t.set.Members[i].ID, each)
+	}
+}
+
+// KnetLinksTo is KnetLinks for one node.
+func (t *Transport) KnetLinksTo(id totem.NodeID, each func(id totem.NodeID, link int, s knet.LinkStats)) {
+	for link := range totem.MaxLinks {
+		if s := t.handle.Link(knet.NodeID(id), link); s.Enabled {
+			each(id, link, s.LinkStats)
 		}
 	}
 }
