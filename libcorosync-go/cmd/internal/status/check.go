@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -60,13 +59,7 @@ func (c *Cluster) check() []Finding {
 
 type adder func(id string, nodes []uint32, what, why, do string)
 
-func (c *Cluster) names(ids []uint32) string {
-	var s []string
-	for _, id := range ids {
-		s = append(s, c.name(id))
-	}
-	return strings.Join(s, ", ")
-}
+func (c *Cluster) names(ids []uint32) string { return c.joined(ids, ", ") }
 
 func (c *Cluster) checkMembership(add adder) {
 	if c.Still {
@@ -144,7 +137,7 @@ func (c *Cluster) checkNodes(add adder) {
 	nodes, answering := map[string][]uint32{}, 0
 	for _, n := range c.Nodes {
 		late := 0
-		for _, key := range slices.Sorted(maps.Keys(n.keys)) {
+		for _, key := range n.sortedKeys("stats.schedmiss.", findingsPrefix) {
 			if strings.HasPrefix(key, "stats.schedmiss.") && c.Time.Sub(time.UnixMilli(int64(number(n.keys[key])))) < restlessTime {
 				late++
 			}

@@ -19,7 +19,14 @@ func (w wire) other(id uint32) uint32 { return w.a + w.b - id }
 // leastMTU is what all of IP passes. A link that has just come up has measured less than that.
 const leastMTU = 576
 
-func (c *Cluster) checkLinks(add adder) {
+// linkFaults is the condition of the links between members.
+type linkFaults struct {
+	down, lossy map[wire]float64
+	since       string // the period of the loss, unless it is recent
+	mtus        map[uint32]bool
+}
+
+func (c *Cluster) linkFaults() linkFaults {
 	down, lossy := map[wire]float64{}, map[wire]float64{}
 	since := ""
 	mtus := map[uint32]bool{}
@@ -43,6 +50,12 @@ func (c *Cluster) checkLinks(add adder) {
 			}
 		}
 	}
+	return linkFaults{down, lossy, since, mtus}
+}
+
+func (c *Cluster) checkLinks(add adder) {
+	faults := c.linkFaults()
+	down, lossy, since, mtus := faults.down, faults.lossy, faults.since, faults.mtus
 	if !c.Still { // else the links of the node that holds the token are down
 		c.byNode(down, func(nodes []uint32, links string, _ float64) {
 			add("link-down", nodes, links+" down", "Redundancy is reduced: another link failure may isolate a node.",
@@ -62,17 +75,20 @@ func (c *Cluster) checkLinks(add adder) {
 
 // byNode tells of wires together that end at one node: one bad cable is one finding. most is the highest value.
 func (c *Cluster) byNode(wires map[wire]float64, tell func(nodes []uint32, links string, most float64)) {
-	for len(wires) > 0 {
-		count := map[uint32]int{}
-		for w := range wires {
-			count[w.a]++
-			count[w.b]++
+	count, ends := map[uint32]int{}, map[uint32][]wire{}
+	for _, w := range slices.SortedFunc(maps.Keys(wires), func(x, y wire) int { return cmp.Compare(x.link, y.link) }) {
+		for _, id := range []uint32{w.a, w.b} {
+			count[id], ends[id] = count[id]+1, append(ends[id], w)
 		}
+	}
+	for len(wires) > 0 {
 		hub := slices.MaxFunc(slices.Sorted(maps.Keys(count)), func(x, y uint32) int { return cmp.Or(cmp.Compare(count[x], count[y]), cmp.Compare(y, x)) })
 		links := map[uint32][]string{} // by node at the other end
 		most := 0.0
-		for _, w := range slices.SortedFunc(maps.Keys(wires), func(x, y wire) int { return cmp.Compare(x.link, y.link) }) {
-			if w.a == hub || w.b == hub {
+		for _, w := range ends[hub] {
+			if _, untold := wires[w]; untold {
+				count[w.a]--
+				count[w.b]--
 				links[w.other(hub)] = append(links[w.other(hub)], fmt.Sprint(w.link))
 				most = max(most, wires[w])
 				delete(wires, w)

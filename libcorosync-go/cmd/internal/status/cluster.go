@@ -2,6 +2,8 @@ package status
 
 import (
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/view"
@@ -141,6 +143,17 @@ func (c *Cluster) key(name string) string {
 		return here.keys[name]
 	}
 	return ""
+}
+
+// sortedKeys returns the keys with one of some prefixes. In a large cluster, nearly all others describe links.
+func (n *Node) sortedKeys(prefixes ...string) (keys []string) {
+	for key := range n.keys {
+		if slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(key, p) }) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 // nodesBy groups the nodes by a text, in the order of first appearance. It skips those whose text is empty.

@@ -47,7 +47,7 @@ func (c *Cluster) summaryText(w io.Writer) {
 
 // findingsText explains each finding. brief leaves out impact and remedy.
 func (c *Cluster) findingsText(w io.Writer, list []Finding, brief bool) {
-	for _, f := range list {
+	for _, f := range c.condense(list) {
 		if !brief {
 			_, _ = fmt.Fprintln(w)
 		}

@@ -32,21 +32,33 @@ func (c *Cluster) withShortNames() *Cluster {
 	return &short
 }
 
-// memberList names nodes. On a terminal, it abbreviates a sorted list that has most members once each.
+// memberList names nodes, abbreviated on a terminal.
 func (c *Cluster) memberList(ids []uint32, separator string) string {
+	if c.width > 0 {
+		return c.abbreviated(ids, separator)
+	}
+	return c.joined(ids, separator)
+}
+
+func (c *Cluster) joined(ids []uint32, separator string) string {
 	var names []string
-	var others []uint32
 	for _, id := range ids {
 		names = append(names, c.name(id))
 	}
+	return strings.Join(names, separator)
+}
+
+// abbreviated shortens a sorted list that has most members once each.
+func (c *Cluster) abbreviated(ids []uint32, separator string) string {
+	var others []uint32
 	for _, n := range c.Nodes {
 		if n.Member && !slices.Contains(ids, n.ID) {
 			others = append(others, n.ID)
 		}
 	}
 	switch {
-	case c.width == 0 || len(ids)+len(others) != c.members() || len(ids) <= 3*len(others)+1:
-		return strings.Join(names, separator)
+	case len(ids)+len(others) != c.members() || len(ids) <= 3*len(others)+1:
+		return c.joined(ids, separator)
 	case len(others) > 0:
 		return "all members except " + c.names(others)
 	}

@@ -27,14 +27,15 @@ func pluginReport(w io.Writer, c *Cluster, err error) int {
 		return code
 	}
 	code, summary, active := max(rank(c.Health), pluginOK), c.headline(), c.active()
+	shown := c.condense(active)
 	if code != pluginOK {
-		if summary = active[0].What; len(active) > 1 {
-			summary += fmt.Sprintf(" (and %d more)", len(active)-1)
+		if summary = shown[0].What; len(shown) > 1 {
+			summary += fmt.Sprintf(" (and %d more)", len(shown)-1)
 		}
 	}
 	_, _ = fmt.Fprintf(w, "COROSYNC %s - %s | members=%d;;;0;%d votes=%d;;;0;%d findings=%d\n",
 		strings.ToUpper(c.Health), clean(summary), c.members(), len(c.Nodes), c.Votes, c.Expected, len(active))
-	for _, f := range active {
+	for _, f := range shown {
 		_, _ = fmt.Fprintln(w, clean(fmt.Sprintf("[%s] %s: %s. %s", strings.ToUpper(f.Severity), f.ID, f.What, f.Do)))
 	}
 	return code

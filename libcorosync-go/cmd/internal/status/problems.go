@@ -2,8 +2,6 @@ package status
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/problem"
@@ -18,7 +16,7 @@ type ServiceProblem struct {
 }
 
 func (n *Node) readServiceProblems() {
-	for _, key := range slices.Sorted(maps.Keys(n.keys)) {
+	for _, key := range n.sortedKeys("runtime.components.") {
 		if name, ok := problem.Service(key); ok && n.keys[key] != "" {
 			text := ipcmsg.WithoutAgentOutput(n.keys[key])
 			n.ServiceProblems = append(n.ServiceProblems, ServiceProblem{name, text, problem.WaitingFor(text)})

@@ -32,6 +32,9 @@ func difference(label string, ours, theirs setting, own, other *Node) string {
 func (n *Node) settings(reachable map[string]bool) map[string]setting {
 	shared := map[string]setting{}
 	for key, value := range n.keys {
+		if strings.HasPrefix(key, "stats.") {
+			continue
+		}
 		rest, listed := strings.CutPrefix(key, "nodelist.node.")
 		position, word, _ := strings.Cut(rest, ".")
 		id := n.keys["nodelist.node."+position+".nodeid"]
@@ -77,8 +80,8 @@ func (c *Cluster) checkSettings(add adder) {
 			continue
 		}
 		theirs, keys := n.settings(reachable), slices.Collect(maps.Keys(ours))
-		keys = slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(keys, maps.Keys(theirs)))))
-		if keys = slices.DeleteFunc(keys, func(key string) bool { return ours[key].value == theirs[key].value }); len(keys) == 0 {
+		keys = slices.DeleteFunc(slices.AppendSeq(keys, maps.Keys(theirs)), func(key string) bool { return ours[key].value == theirs[key].value })
+		if keys = slices.Compact(slices.Sorted(slices.Values(keys))); len(keys) == 0 {
 			continue
 		}
 		var texts []string

@@ -88,31 +88,40 @@ func row(w io.Writer, cells ...string) {
 func printable(s string) string { return tool.Printable(s) }
 
 func (c *Cluster) nodesTable(w io.Writer) {
+	if c.width > 0 && len(c.Nodes) > mostNodeRows {
+		c.nodesSummary(w)
+		return
+	}
 	heads := []string{"NODE", "NAME", "STATE", "QUORUM", "RING", "TOKEN", "SENT/S", "RETRANS/S", "CLIENTS"}
 	if c.width > 0 {
 		heads = heads[:len(heads)-1] // see clientsText
 	}
 	t := c.table(w, heads...)
 	for _, n := range c.Nodes {
-		state := "member"
-		if !n.Member {
-			if state = "missing"; n.stopped() {
-				state = "stopped"
-			}
-		}
-		quorum := "yes"
-		if !n.Quorate {
-			quorum = "no"
-		}
-		cells := []string{decimal(n.ID), n.Name, state, "-", "-", "-", "-", "-", "-"}
-		if n.Answers {
-			cells = append(cells[:3], quorum, n.Ring, fmt.Sprintf("%.0f ms", n.Rotation), fmt.Sprintf("%.0f", n.Sent),
-				fmt.Sprintf("%.0f", n.Again), clients(n.Clients))
-		}
-		row(t, cells[:len(heads)]...)
+		row(t, n.cells()[:len(heads)]...)
 	}
 	t.Flush()
 	fmt.Fprintln(w)
+}
+
+// cells returns the node's row in the table of nodes.
+func (n *Node) cells() []string {
+	state := "member"
+	if !n.Member {
+		if state = "missing"; n.stopped() {
+			state = "stopped"
+		}
+	}
+	quorum := "yes"
+	if !n.Quorate {
+		quorum = "no"
+	}
+	cells := []string{decimal(n.ID), n.Name, state, "-", "-", "-", "-", "-", "-"}
+	if n.Answers {
+		cells = append(cells[:3], quorum, n.Ring, fmt.Sprintf("%.0f ms", n.Rotation), fmt.Sprintf("%.0f", n.Sent),
+			fmt.Sprintf("%.0f", n.Again), clients(n.Clients))
+	}
+	return cells
 }
 
 // clientsText replaces the column of clients on a terminal. Most nodes have the same ones.

@@ -31,6 +31,7 @@ const staleAfter = 4 * time.Second
 type board struct {
 	mu      sync.Mutex
 	last    *Cluster
+	shown   []Finding // those of last, condensed
 	takenAt time.Time
 	problem string
 	history []sample
@@ -113,6 +114,7 @@ func (b *board) take(c *Cluster, err error) {
 		return
 	}
 	b.last, b.problem, b.takenAt = c, "", time.Now()
+	b.shown = c.condense(c.Findings)
 	s := sample{Time: c.Time.UnixMilli(), Latency: map[string]float64{}, Sent: map[string]float64{},
 		MeanLatency: map[string]float64{}, Loss: map[string]float64{}}
 	for _, n := range c.Nodes {
@@ -143,9 +145,10 @@ func (b *board) status(w http.ResponseWriter, _ *http.Request) {
 		problem = errNoResponse.Error()
 	}
 	answer(w, struct {
-		Problem string   `json:"problem"`
-		Cluster *Cluster `json:"cluster"`
-	}{problem, b.last})
+		Problem string    `json:"problem"`
+		Cluster *Cluster  `json:"cluster"`
+		Shown   []Finding `json:"condensed_findings"`
+	}{problem, b.last, b.shown})
 }
 
 // past returns the samples. If one has the time in the parameter from, it omits those before.

@@ -234,6 +234,7 @@ async function look() {
 	if (!status) return;
 	const { problem, cluster } = status;
 	if (cluster) {
+		cluster.findings = status.condensed_findings ?? cluster.findings;
 		drawnAt = cluster.time;
 		if (!problem) {
 			document.body.classList.remove("stale");
