@@ -315,6 +315,13 @@ func TestPage(t *testing.T) {
 		news.Nodes[0].Links[0].Latency = 777
 		b.keys(board, news)
 	}
+	var path string
+	b.eval(`(() => { const map = document.querySelector("[data-link='1']"), box = map.getBoundingClientRect(), cell = box.width / 64;
+		map.dispatchEvent(new PointerEvent("pointermove", { bubbles: true, clientX: box.left + 8.5 * cell, clientY: box.top + 1.5 * cell }));
+		return at("path").textContent; })()`, &path)
+	if path != "Link 1 from alpha-02 to alpha-09: down" {
+		t.Errorf("a cell of the map: %q", path)
+	}
 	var layout string
 	b.eval(`(async () => { const entry = document.querySelector("details"); entry.firstChild.click(); await look();
 		return [document.querySelector("h2").textContent, at("charts").children.length, at("groups").rows[2].cells[0].textContent, entry.open].join(); })()`, &layout)

@@ -48,6 +48,13 @@ const duration = ms => ms < 1000 ? `${ms} ms` : ms < 120000 ? `${(ms / 1000).toF
 	: ms < 7200000 ? `${Math.round(ms / 60000)} min` : `${(ms / 3600000).toFixed(1)} h`;
 const names = (c, ids) => ids.map(id => nameOf(c, id)).join(", ");
 
+// memberList abbreviates a long list that has most members once each.
+function memberList(c, ids) {
+	const members = c.nodes.filter(n => n.member).map(n => n.id), others = members.filter(id => !ids.includes(id));
+	if (ids.length <= 12 || ids.length + others.length !== members.length || ids.length <= 3 * others.length) return names(c, ids);
+	return others.length ? `all members except ${names(c, others)}` : "all members";
+}
+
 function drawState(c) {
 	const members = c.nodes.filter(n => n.member).length;
 	at("name").textContent = c.name || "Corosync";
@@ -92,17 +99,18 @@ function drawRing(c) {
 		const anchor = Math.abs(right) < 0.1 ? "middle" : right > 0 ? "start" : "end";
 		return make("text", { x: x + 12 * right, y: y + 16 * down + 4, "text-anchor": anchor }, short(name, 9));
 	};
-	const edges = [], nodes = [];
+	const edges = [], chords = [], nodes = [];
 	c.nodes.forEach((a, i) => {
 		const [x, y, angle] = place(i);
 		c.nodes.forEach((b, j) => {
 			const kind = worst(c, a, b), near = j === (i + 1) % n;
 			// All ways of a small cluster, and of a large one the ring with what is wrong.
 			if (j <= i && !(near && n > 2)) return;
-			if (n > 8 && !near && kind !== "lossy") return;
+			const chord = n > 8 && !near;
+			if (chord && !(kind && a.member && b.member)) return;
 			if (!a.member && !b.member) return; // nobody here knows
 			const [u, v] = place(j);
-			edges.push(make("line", { class: `edge ${kind}`, x1: x, y1: y, x2: u, y2: v }));
+			(chord ? chords : edges).push(make("line", { class: `edge ${kind}`, x1: x, y1: y, x2: u, y2: v }));
 		});
 		const kind = !a.member ? "out" : a.answers && !a.quorate ? "inquorate" : "";
 		const about = `${nameOf(c, a.id)}: ${a.member ? "member" : "missing"}${a.answers ? (a.quorate ? ", quorate" : ", no quorum") : ""}`;
@@ -111,8 +119,9 @@ function drawRing(c) {
 			make("circle", { class: `node ${kind}`, cx: x, cy: y, r: size }),
 			n <= 24 ? label(nameOf(c, a.id), x, y, angle) : null));
 	});
+	if (n > 12 && chords.length > 2 * n) chords.length = 0; // they would fill the ring; the maps of the links show them
 	// The table of nodes says the same in words.
-	fill("ring", make("svg", { viewBox: "0 0 360 300", role: "img", "aria-label": "The nodes and the links between them" }, ...edges, ...nodes));
+	fill("ring", make("svg", { viewBox: "0 0 360 300", role: "img", "aria-label": "The nodes and the links between them" }, ...chords, ...edges, ...nodes));
 }
 
 function drawNodes(c) {
@@ -128,7 +137,7 @@ function drawNodes(c) {
 			Math.round(n.sent_per_second), Math.round(n.sent_again_per_second), n.version || "-", make("td", { class: "long" }, clients || "none")];
 	}));
 	const d = c.quorum_device, states = Object.entries(Object.groupBy(c.nodes.filter(n => n.quorum_device), n => n.quorum_device));
-	fill("device", d && `Quorum device ${d.model} ${d.host}, ${d.votes} vote(s): ${states.map(([s, on]) => `${s} on ${names(c, on.map(n => n.id))}`).join("; ")}`);
+	fill("device", d && `Quorum device ${d.model} ${d.host}, ${d.votes} vote(s): ${states.map(([s, on]) => `${s} on ${memberList(c, on.map(n => n.id))}`).join("; ")}`);
 }
 
 // map shows a link of a large cluster without words: a row for each node, a column for each other one.
@@ -146,15 +155,29 @@ function map(c, number) {
 	const found = Object.groupBy(links, l => order.find(k => kinds[k][1](l)));
 	const about = Object.keys(kinds).filter(k => found[k]).map(k => [k, `${kinds[k][0]}: ${found[k].length}`]);
 	return make("div", {},
-		make("h3", {}, `Link ${number}, median latency ${(usual / 1000).toFixed(2)} ms`),
-		make("svg", { class: "map", viewBox: `0 0 ${c.nodes.length} ${c.nodes.length}`, role: "img", "aria-label": `Link ${number}: ${about.map(a => a[1]).join(", ")}` },
+		make("h3", {}, `Link ${number}, ${times.length ? `median latency ${(usual / 1000).toFixed(2)} ms` : "down"}`),
+		make("svg", { class: "map", "data-link": number, viewBox: `0 0 ${c.nodes.length} ${c.nodes.length}`, role: "img", "aria-label": `Link ${number}: ${about.map(a => a[1]).join(", ")}` },
 			...about.map(([k]) => make("path", { class: k, d: found[k].map(l => `M${l.x} ${l.y}h.9v.9h-.9z`).join("") }))),
 		make("div", { class: "key" }, ...about.map(([k, text]) =>
 			make("span", {}, make("svg", { class: "map", viewBox: "0 0 10 10" }, make("circle", { class: k, cx: 5, cy: 5, r: 5 })), ` ${text}`))));
 }
 
+// describePath names the cell of a map that the pointer is at.
+function describePath(c, event) {
+	const svg = event.target.closest("[data-link]");
+	if (!svg) return;
+	const box = svg.getBoundingClientRect(), node = share => c.nodes[Math.floor(share * c.nodes.length)];
+	const from = node((event.clientY - box.top) / box.height), to = node((event.clientX - box.left) / box.width);
+	if (!from || !to) return;
+	const l = from.links.find(l => l.to === to.id && l.link === Number(svg.dataset.link));
+	const state = !l ? "not reported" : l.up ? `${(l.latency_us / 1000).toFixed(2)} ms, ${Math.round(100 * l.lost)}% loss` : "down";
+	fill("path", `Link ${svg.dataset.link} from ${nameOf(c, from.id)} to ${nameOf(c, to.id)}: ${state}`);
+}
+
 function drawLinks(c) {
 	const numbers = [...new Set(c.nodes.flatMap(n => n.links.map(l => l.link)))].sort((a, b) => a - b);
+	at("path").hidden = c.nodes.length <= 16 || numbers.length === 0;
+	at("links").onpointermove = at("links").onpointerdown = event => describePath(c, event);
 	if (numbers.length === 0) return fill("links", make("p", { class: "soft" }, "Link statistics require the knet transport."));
 	if (c.nodes.length > 16) return fill("links", ...numbers.map(number => map(c, number)));
 	fill("links", ...numbers.map(number => make("div", {},
@@ -198,7 +221,7 @@ function groupLabel(c, name) {
 }
 
 function drawGroups(c) {
-	table("groups", ["Group", "Member nodes"], c.groups.map(g => [groupLabel(c, g.name), make("td", { class: "long" }, names(c, g.members.map(m => m.node)))]));
+	table("groups", ["Group", "Member nodes"], c.groups.map(g => [groupLabel(c, g.name), make("td", { class: "long" }, memberList(c, g.members.map(m => m.node)))]));
 }
 
 function drawComponents(c) {
