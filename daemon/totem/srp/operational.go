@@ -40,12 +40,12 @@ func (m *Machine) enterOperational() {
 		m.stats.Formation = m.now.Sub(m.outageSince)
 	}
 
+	m.backoff.installing(&m.cfg, m.now, &m.members, m.detector.Replies) // first, because the detector forgets what it knew of those that join
 	m.detector.Installed(m.now, m.members.newMemb, m.members.failed)
 	m.detector.Members(m.members.newMemb, m.recovery.trans)
 	if len(joined)+len(left) > 0 {
 		m.detector.Changed(!m.members.leavers.hasAll(left))
 	}
-	m.backoff.installing(&m.cfg, m.now, &m.members, m.detector.Replies)
 	m.pause.installed(&m.cfg, m.now, len(joined) > 0 && len(m.members.newMemb) > 1)
 	m.forecast.installed(m.members.newMemb)
 	m.order.installQueue()
