@@ -166,6 +166,9 @@ func (m *Machine) receiveJoin(frame []byte) {
 // weighJoin does what a JOIN asks for in each state.
 func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
 	if !m.members.heeds(&m.cfg, p, j.RingSeq, m.detector.Replies) {
+		if m.cfg.Adapt && m.members.awaitsCommit(p) {
+			m.sendToken()
+		}
 		return
 	}
 	if j.IsLeave() {

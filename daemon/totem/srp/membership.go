@@ -143,6 +143,11 @@ func (s *membership) heeds(c *Config, p *proposal, ringSeq uint64, extended func
 	return true
 }
 
+// awaitsCommit reports whether a JOIN that does not count shows that the successor has yet to receive the commit token.
+func (s *membership) awaitsCommit(p *proposal) bool {
+	return s.state == Commit && p.from == s.target && p.proc.equal(s.proc) && p.failed.equal(s.failed)
+}
+
 // forgetOldFailures applies ruleForgetOldFailures. All members of a recovery had the same lists, so one with fewer failures
 // has installed this ring and started a new GATHER.
 func (s *membership) forgetOldFailures(p *proposal) {
