@@ -27,7 +27,9 @@ func TestModels(t *testing.T) {
 	join := slices.Concat[Trace]
 	two, three := SetOf(1, 2), SetOf(3)
 	merge := func(at time.Duration) Trace { return change(at, 2, Quorate, Set{}, 1, 2, 3) }
-	alone := func(at time.Duration, id int) Trace { return change(at, 1, Inquorate, two.Union(three).Without(SetOf(id)), id) }
+	alone := func(at time.Duration, id int) Trace {
+		return change(at, 1, Inquorate, two.Union(three).Without(SetOf(id)), id)
+	}
 	evict := join(change(8*sec, 1, Quorate, three, 1, 2), writes(9*sec, 1, 5))
 	fenced, reset := Resets{Pacemaker: three, DLM: three}, Resets{Pacemaker: three, DLM: three, SBD: three}
 	for name, row := range map[string]struct {
