@@ -22,7 +22,7 @@ var windowMutants = []codeMutant{
 	{name: "windows do not grow", file: filePace, in: "totem/srp", by: "TestFarAway", edits: []edit{
 		{"	case backlog <= visit:", "	case MUTANT || backlog <= visit:"}}},
 	{name: "who sends first takes the window", file: fileFlow, in: "totem/srp", by: "TestPace", edits: []edit{
-		{"	n := max(share, window/uint32(max(members, 1)))\n", "	n := max(share, window/uint32(max(members, 1)))\n	if MUTANT {\n		n = window - min(sent, window)\n	}\n"}}},
+		{"	n := max(share, window/uint32(max(members, 1)), 1)\n", "	n := max(share, window/uint32(max(members, 1)), 1)\n	if MUTANT {\n		n = window - min(sent, window)\n	}\n"}}},
 
 	{name: "the token goes first where a node does not take it", file: fileFirst, in: "totem/srp", by: "TestTokenFirst", edits: []edit{
 		{"len(f.first.able) == len(members)-1\n", "(MUTANT || len(f.first.able) == len(members)-1)\n"}}},

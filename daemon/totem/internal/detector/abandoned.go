@@ -30,6 +30,9 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 		if p == nil || p.misses() < tuning.PoorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
 			return true
 		}
+		if installed := d.quarantine.since; installed > since && !p.failsAfter(&d.Monitor, now, installed) {
+			return true // it has formed a ring with this node since, and the probes of a large one are far apart
+		}
 		if len(p.unheard) > 0 && !d.backed(id) && !d.cfg.continues(d.membersExcept(p.unheard)) {
 			return true // it needs this node
 		}

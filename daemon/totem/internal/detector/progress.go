@@ -310,7 +310,9 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 // hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
 // the rule of abandoned. A node without the extensions keeps quorum for as long as its membership changes fail, so no time proves it.
 func (d *Detector) hasYielded(now, tokenAt clock.Instant, id totem.NodeID) bool {
-	silent := d.progress.paths.find(id).Answered&pathmon.Latest(d.Monitor.Timeout+2) == 0
+	rounds := d.Monitor.Timeout + 2
+	silent := d.progress.paths.find(id).Answered&pathmon.Latest(rounds) == 0 &&
+		now.Sub(d.quarantine.since) >= time.Duration(rounds)*d.Monitor.Interval
 	return d.Replies(id) && (d.terms.of(id) == nil || now.Sub(tokenAt) >= d.cfg.detection() || silent)
 }
 
