@@ -14,17 +14,24 @@ import (
 // them, so that both sides disagree until the consensus timeout. Either the sender or the nodes that it lists cannot be in the next
 // ring, and the larger side stays. Members are never given up for this: an accused one rejects the sender itself.
 func (s *membership) settleDispute(self totem.NodeID, p *proposal, alive func(totem.NodeID) bool) bool {
-	var accused, kept nodeSet
-	accused.setMinus(p.failed, s.failed)
-	if len(accused) == 0 || s.memb.has(p.from) || s.failed.has(p.from) || accused.has(p.from) || accused.has(self) ||
-		slices.ContainsFunc(accused, s.memb.has) {
+	if s.memb.has(p.from) || p.failed.has(p.from) {
 		return false
 	}
+	var accused, kept nodeSet
+	accused.setMinus(p.failed, s.failed)
 	kept.setMinus(p.proc, p.failed)
-	if living := slices.DeleteFunc(slices.Clone(accused), func(id totem.NodeID) bool { return !alive(id) }); len(living) > len(kept) {
-		accused = nodeSet{p.from}
+	living := slices.DeleteFunc(slices.Clone(accused), func(id totem.NodeID) bool { return id != self && !alive(id) })
+	losers := accused
+	switch {
+	case len(living) > len(kept):
+		losers = nodeSet{p.from}
+	case accused.has(self): // they continue without this node, and may send no further JOIN
+		losers = kept
 	}
-	s.fail(accused...)
+	if slices.ContainsFunc(losers, s.memb.has) || losers.has(self) || s.failed.hasAll(losers) {
+		return false
+	}
+	s.fail(losers...)
 	return true
 }
 

@@ -18,6 +18,8 @@ func TestDisputeLeavesTheLargerSide(t *testing.T) {
 		"a ring has left one node out":    {3, nodeSet{7}, nil, nodeSet{7}},
 		"one node has left a ring out":    {7, nodeSet{3, 4, 5, 6}, nil, nodeSet{7}},
 		"those nodes are dead":            {7, nodeSet{3, 4, 5, 6}, nodeSet{3, 4, 5}, nodeSet{3, 4, 5, 6}},
+		"a ring has left this one out":    {3, nodeSet{1, 2}, nil, nodeSet{3, 4, 5, 6, 7}},
+		"it has left only this node out":  {3, nodeSet{1}, nil, nil},
 		"a member is among the accused":   {3, nodeSet{2, 7}, nil, nil},
 		"the sender declares itself gone": {3, nodeSet{3}, nil, nil},
 	} {
