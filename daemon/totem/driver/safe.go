@@ -13,6 +13,9 @@ type awaiting struct {
 func (d *Driver) AwaitSafe(fn func()) {
 	d.machine.AwaitingSafe()
 	d.awaiting = append(d.awaiting, awaiting{d.machine.Delivered(), fn})
+	if d.machine.TokenHeld() {
+		d.Poke()
+	}
 }
 
 // glance acts on what a token confirms, before the machine processes that token.

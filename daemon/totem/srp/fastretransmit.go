@@ -21,6 +21,9 @@ func (f *flowState) fastInterval(first, cautious bool) time.Duration {
 		if f.loaded || cautious {
 			rotation = max(rotation, f.window.rotation.Smoothed)
 		}
+		if cautious {
+			rotation *= 2
+		}
 		f.fast = rotation + rotation/2 + tuning.Jitter
 	}
 	if f.fast >= f.tokenOverdue(Operational) {

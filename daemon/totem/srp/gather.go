@@ -219,6 +219,9 @@ func (m *Machine) adopt(p *proposal) bool {
 	if m.members.isEarlyRejection(&m.cfg, m.now, p) {
 		return false
 	}
+	if p.failed.has(m.id) && m.cfg.uses(ruleSettleDisputes) && m.pause.awaitsReturn(&m.cfg, m.now, &m.members, p.from) {
+		return false
+	}
 	if p.failed.has(m.id) && m.yieldsTo(p.from) {
 		return m.members.withdraw(m.id)
 	}
@@ -234,7 +237,7 @@ func (m *Machine) adopt(p *proposal) bool {
 		}
 	}
 	grew := m.members.merge(m.id, p)
-	if m.cfg.uses(ruleSettleDisputes) && m.members.settleDispute(m.id, p, func(id totem.NodeID) bool { return m.detector.Alive(m.now, id) }) {
+	if m.cfg.uses(ruleSettleDisputes) && m.settleDispute(p) {
 		grew = true
 	}
 	return m.cfg.uses(ruleCandidateLeaves) && m.members.dropLeavingCandidate(p) || grew

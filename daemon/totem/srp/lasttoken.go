@@ -74,8 +74,10 @@ func (o *ordering) lacksDuringHold(holdAfter int) bool {
 	return o.tokenHeld && o.aru != o.lastSeq && o.aruCount < holds*holdAfter
 }
 
-// beginHold follows accept if the token rests early.
-func (o *ordering) beginHold() { o.tokenHeld = true }
+// announceRest follows accept. The visit then counts as idle, whatever the token has brought.
+func (o *ordering) announceRest(held bool) {
+	o.tokenHeld, o.seqUnchanged = o.tokenHeld || held, max(o.seqUnchanged, 1)
+}
 
 // endHold reports whether there was a hold to end.
 func (o *ordering) endHold() (held bool) {

@@ -8,26 +8,25 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem"
 )
 
-func TestDisputeLeavesTheLargerSide(t *testing.T) {
+func TestDisputeGivesUpNoMember(t *testing.T) {
 	all := nodeSet{1, 2, 3, 4, 5, 6, 7}
 	for name, c := range map[string]struct {
 		from         totem.NodeID
 		failed, dead nodeSet
-		want         nodeSet
+		want         verdict
 	}{
-		"a ring has left one node out":    {3, nodeSet{7}, nil, nodeSet{7}},
-		"one node has left a ring out":    {7, nodeSet{3, 4, 5, 6}, nil, nodeSet{7}},
-		"those nodes are dead":            {7, nodeSet{3, 4, 5, 6}, nodeSet{3, 4, 5}, nodeSet{3, 4, 5, 6}},
-		"a ring has left this one out":    {3, nodeSet{1, 2}, nil, nodeSet{3, 4, 5, 6, 7}},
-		"it has left only this node out":  {3, nodeSet{1}, nil, nil},
-		"a member is among the accused":   {3, nodeSet{2, 7}, nil, nil},
-		"the sender declares itself gone": {3, nodeSet{3}, nil, nil},
+		"a majority has left a node out":  {3, nodeSet{7}, nil, adoptFailures},
+		"a node has left a majority out":  {7, nodeSet{3, 4, 5, 6}, nil, decline},
+		"those nodes are dead":            {7, nodeSet{3, 4, 5, 6}, nodeSet{3, 4, 5, 6}, adoptFailures},
+		"a running member is accused":     {3, nodeSet{2, 7}, nil, decline},
+		"a silent member is accused":      {3, nodeSet{2}, nodeSet{2}, noVerdict},
+		"this node is accused":            {3, nodeSet{1}, nil, noVerdict},
+		"the sender is a member":          {2, nodeSet{7}, nil, noVerdict},
+		"the sender declares itself gone": {3, nodeSet{3}, nil, noVerdict},
 	} {
 		s := membership{memb: nodeSet{1, 2}, proc: all}
-		grew := s.settleDispute(1, &proposal{c.from, all, c.failed}, func(id totem.NodeID) bool { return !c.dead.has(id) })
-		if !s.failed.equal(c.want) || grew != (len(c.want) > 0) {
-			t.Errorf("%s: failed %v, grew %v", name, s.failed, grew)
-		}
+		alive, majority := func(id totem.NodeID) bool { return !c.dead.has(id) }, func(ids []totem.NodeID) bool { return len(ids) > 3 }
+		expect(t, name, s.judgeDispute(1, &proposal{c.from, all, c.failed}, alive, majority), c.want)
 	}
 }
 

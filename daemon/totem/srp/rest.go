@@ -5,10 +5,11 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/tuning"
+	"github.com/corosync-go/corosync/daemon/totem/seq"
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 )
 
-// Upstream holds the token after 30 empty rotations. Here it is held as soon as all members know that all have every message:
+// Upstream holds the token after 30 empty rotations. Here it is held as soon as all members have delivered every message:
 //
 //  1. The representative offers the rest. A member that does not take part, or lacks the extension, clears that.
 //  2. If the offer returns and the representative has no work, it announces the rest. A member with work makes that an offer again.
@@ -24,6 +25,17 @@ type resting struct {
 	// workAt is the last visit that found new messages. brisk is set if that closely followed the one before.
 	workAt clock.Instant
 	brisk  bool
+	// awaited is set until the messages up to safeAt, for which a client waits, are known to be on all members.
+	awaited bool
+	safeAt  seq.Num
+}
+
+func (r *resting) await(s seq.Num) { r.awaited, r.safeAt = true, s }
+
+// waits takes the last message that all members have, and reports whether a client still waits for a later one.
+func (r *resting) waits(safe seq.Num) bool {
+	r.awaited = r.awaited && safe.LT(r.safeAt)
+	return r.awaited
 }
 
 // visited takes whether a token has brought new messages, and reports whether more are to be expected at once.
@@ -51,9 +63,9 @@ func (r *resting) pass(came wire.Rest, rep, able, done, needed bool) wire.Rest {
 // announced reports whether the last token left with the announcement of a rest.
 func (s *shortcuts) announced() bool { return s != nil && s.rest.passed == wire.RestAnnounced }
 
-// complete reports whether this node has delivered all messages of a token, and has known for a visit that all members have them.
+// complete reports whether this node has delivered all messages of a token, and no member is known to lack any.
 func (o *ordering) complete(t *wire.Token) bool {
-	return o.seqUnchanged > 0 && len(t.RTR) == 0 && t.ARU == t.Seq && o.safe.all == t.Seq && o.delivered == t.Seq
+	return len(t.RTR) == 0 && t.ARU == t.Seq && o.delivered == t.Seq
 }
 
 // followRest decides at the start of a visit whether the token is held, or may be.
@@ -67,12 +79,12 @@ func (m *Machine) followRest(t *wire.Token, rep bool) {
 	near := rotation > 0 && rotation < time.Duration(len(m.members.memb))*tuning.Negligible
 	able := near && m.cfg.Rest && m.capability.promises(m.now) && m.flow.tokenGoesFirst(m.members.state, m.members.memb)
 	expected := short.rest.visited(m.now, m.order.seqUnchanged == 0)
-	done := able && !expected && m.order.complete(t) && !m.hasMessages() && !m.waitingTransAck
+	done := !short.rest.waits(m.order.safe.all) && able && !expected && m.order.complete(t) && !m.hasMessages() && !m.waitingTransAck
 	came := s.Rest
 	s.Rest = short.rest.pass(came, rep, able, done, !short.capable || s.Appointment.Node != 0 || routing(s))
 	// A cancellation that has overtaken the token has reset the count.
-	if s.Rest == wire.RestAnnounced && (!rep || came == wire.RestAnnounced && m.order.seqUnchanged > 1) {
-		m.order.beginHold()
+	if s.Rest == wire.RestAnnounced {
+		m.order.announceRest(!rep || came == wire.RestAnnounced && m.order.seqUnchanged > 1)
 	}
 }
 

@@ -38,12 +38,20 @@ func TestTokenRestsWhenAllHaveTheMessages(t *testing.T) {
 	for _, nodes := range []int{2, 3, 16} {
 		w := uniform(nodes, 0).form(t, withRest)
 		rotations, slowest := w.rotationsPerMessage()
-		if rotations > 4 || slowest > time.Duration(nodes+2)*hop {
+		if rotations > 3 || slowest > time.Duration(nodes+2)*hop {
 			t.Errorf("%d nodes: %.1f rotations for a message, which takes up to %v", nodes, rotations, slowest)
 		}
-		for _, n := range w.nodes {
-			expect(t, "safe while the token rests", n.m.Safe(), n.m.Delivered())
-		}
+	}
+}
+
+func TestTokenRestsOnlyOnceAwaitedMessagesAreSafe(t *testing.T) {
+	w := uniform(5, 0).form(t, withRest)
+	w.transfer(4, 2)
+	m, start := w.node(2).m, w.now
+	m.AwaitingSafe()
+	w.await("the confirmation", func() bool { return m.Safe() == m.Delivered() })
+	if took := w.now.Sub(start); took > 3*5*hop {
+		t.Errorf("the confirmation takes %v", took)
 	}
 }
 

@@ -49,7 +49,7 @@ const (
 	// the consensus timeout. Further candidates would not adopt that failure, and might have missed the LEAVE. That of any other
 	// node starts no GATHER, because crash notifications are repeated.
 	ruleCandidateLeaves
-	// ruleSettleDisputes: the failures that a node of another ring lists count, unless they concern members. Otherwise a merge
+	// ruleSettleDisputes: the failures that a node of another ring lists are adopted or declined. Otherwise a merge
 	// that meets the end of a membership change waits for the consensus timeout.
 	ruleSettleDisputes
 )

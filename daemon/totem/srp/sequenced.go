@@ -20,6 +20,7 @@ func (m *Machine) AwaitingSafe() {
 	m.flow.await(m.order.delivered)
 	if m.short != nil {
 		m.short.traffic.Confirm()
+		m.short.rest.await(m.order.delivered)
 	}
 }
 
