@@ -88,9 +88,10 @@ func (r *largeRun) judgeEvictions() {
 	for _, life := range r.lives {
 		var ring history.Step
 		for _, step := range life.Steps {
-			if step.Kind == history.LifeRegular {
+			switch step.Kind {
+			case history.LifeRegular:
 				ring = step
-			} else if step.Kind == history.LifeTransitional {
+			case history.LifeTransitional:
 				from, to := time.Duration(ring.Time)*time.Microsecond, time.Duration(step.Time)*time.Microsecond
 				away := func(id uint32) bool { o := r.outages[id]; return o != nil && o.From <= to && from <= o.To }
 				lost := slices.DeleteFunc(slices.Clone(ring.Nodes), func(id uint32) bool { return away(id) || slices.Contains(step.Nodes, id) })
