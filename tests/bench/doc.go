@@ -23,6 +23,7 @@
 // disk and a returning node. Their client is internal/svcload.
 //
 // [TestFailures] and [TestLiveUpgrade] measure interruptions of delivery, and [TestLargeRings] the time to form a ring.
+// [TestLargeClusters] and [TestLossWithDelay] measure light load, a switch restart and loss.
 //
 // The tests named TestDelay... run on the networks of topology_test.go, which have delay or loss. Their latency client is
 // testdata/cpgdelay.c.

@@ -188,7 +188,7 @@ func TestPageSections(t *testing.T) {
 	want := []string{"TestEtcd", "TestFailures", "TestIdle", "TestJoin", "TestKVGrowth", "TestLargeRings", "TestLibraries/C", "TestLibraries/Go",
 		"TestLiveUpgrade", "TestProtocols", "TestReleasedServices", "TestSafeLatency", "TestSlowDisk", "TestHungDisk", "TestCatchUp",
 		"TestDelayRequests", "TestDelayThroughput", "TestDelayLoad", "TestDelayDurable", "TestDelayPacemaker", "TestDelayLocks",
-		"TestBulk/100", "TestBulk/1000", "TestBulkPacemaker", summarySection}
+		"TestLargeClusters", "TestLossWithDelay", "TestBulk/100", "TestBulk/1000", "TestBulkPacemaker", summarySection}
 	for _, c := range comparisons {
 		want = append(want, "TestBesideC/"+c.table)
 	}
