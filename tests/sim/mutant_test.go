@@ -75,7 +75,13 @@ var mutants = []struct {
 		return &Mutant{Send: tokens(func(t *wire.Token) { t.ARU = t.Seq })}
 	}, 20},
 	{"no retransmit requests", func() *Mutant {
-		return &Mutant{Send: tokens(func(t *wire.Token) { t.RTR = nil })}
+		withoutList := tokens(func(t *wire.Token) { t.RTR = nil })
+		return &Mutant{Send: func(p *proc, k transport.Packet) []transport.Packet {
+			if len(k.Frame) > wire.HoldCancelLen && new(wire.Repair).Parse(k.Frame[wire.HoldCancelLen:], false) {
+				return nil
+			}
+			return withoutList(p, k)
+		}}
 	}, 20},
 	{"messages are not retransmitted", func() *Mutant {
 		type key struct {
