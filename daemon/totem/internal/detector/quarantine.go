@@ -71,12 +71,9 @@ func (d *Detector) Withdrew(id totem.NodeID) {
 func (d *Detector) Acknowledged(by totem.NodeID) { d.quarantine.held = without(d.quarantine.held, by) }
 
 // Heartbeat takes a heartbeat, whose sender follows the clique rule. That rule takes over once the matrix
-// has had the time to converge: a window, the delay of Update, and some heartbeats. It is not needed if no path is broken.
+// has had the time to converge: a window, the delay of Update, and some heartbeats.
 func (d *Detector) Heartbeat(now clock.Instant, from totem.NodeID) {
-	if !slices.Contains(d.quarantine.held, from) {
-		return
-	}
-	if now.Sub(d.quarantine.since) >= d.matrix.Window*3/2 || d.matrix.Connected(now, from, append(d.membersExcept(nil), d.cfg.Self)) {
+	if now.Sub(d.quarantine.since) >= d.matrix.Window*3/2 {
 		d.quarantine.held = without(d.quarantine.held, from)
 	}
 }
