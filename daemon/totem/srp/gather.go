@@ -166,7 +166,8 @@ func (m *Machine) receiveJoin(frame []byte) {
 // weighJoin does what a JOIN asks for in each state.
 func (m *Machine) weighJoin(j *wire.Join, p *proposal) {
 	if !m.members.heeds(&m.cfg, p, j.RingSeq, m.detector.Replies) {
-		if m.cfg.Adapt && m.members.awaitsCommit(p) {
+		crossed := m.timers[timerToken].Sub(m.now) > m.cfg.Token-m.cfg.Join/2 // the JOIN and the commit token
+		if m.cfg.Adapt && m.members.awaitsCommit(p) && !crossed {
 			m.sendToken()
 		}
 		return
