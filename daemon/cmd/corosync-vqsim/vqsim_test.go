@@ -92,7 +92,9 @@ func (o *ours) use(order schedule) {
 func (o *ours) do(command string, order schedule) (states []string, activations map[totem.NodeID]int) {
 	o.use(order)
 	clear(o.activations)
-	o.command(command)
+	for c := range strings.SplitSeq(command, "\n") {
+		o.command(c)
+	}
 	return o.states(), o.activated()
 }
 
@@ -160,6 +162,22 @@ func explain(conf string, commands []string, chosen []schedule, want [][]string,
 	return nil, nil
 }
 
+// explainByTimers looks for the last answer in the states that timers produce within took. The C program runs in real time,
+// so its timers expire while a busy machine fetches an answer. On success the last command includes the wait.
+func explainByTimers(conf string, commands []string, chosen []schedule, want [][]string, took time.Duration) (*ours, error) {
+	const step = 10 * time.Millisecond
+	last := len(commands) - 1
+	command := commands[last]
+	for late := step; late < took+step; late += step {
+		commands[last] = fmt.Sprintf("%s\nwait %d", command, late.Milliseconds())
+		if o, err := replay(conf, commands, chosen, want); o != nil || err != nil {
+			return o, err
+		}
+	}
+	commands[last] = command
+	return nil, nil
+}
+
 // inSomeOrders are all orders of few nodes; of many, each node first and each last.
 func inSomeOrders(ids []totem.NodeID) []schedule {
 	list := []schedule{{}, inOrder(ids)}
@@ -217,8 +235,9 @@ func compare(dir string, sc script) error {
 	chosen := []schedule{{}}
 	var answers [][]string
 	everybody := o.ids()
+	commands := slices.Clone(sc.commands)
 	for i, c := range sc.commands {
-		before := o.ids()
+		before, began := o.ids(), time.Now()
 		want, activated := o.do(c, schedule{})
 		chosen = append(chosen, schedule{})
 		after := o.ids()
@@ -229,6 +248,7 @@ func compare(dir string, sc script) error {
 			}
 			clear(ref.reports)
 			time.Sleep(time.Duration(n) * time.Millisecond)
+			began = began.Add(time.Duration(n) * time.Millisecond)
 		} else if err := ref.send(c); err != nil {
 			return fail(i+1, err)
 		}
@@ -250,7 +270,10 @@ func compare(dir string, sc script) error {
 		if slices.Equal(got, want) {
 			continue
 		}
-		alt, err := explain(conf, sc.commands[:i+1], chosen, answers, everybody)
+		alt, err := explainByTimers(conf, commands[:i+1], chosen, answers, time.Since(began))
+		if alt == nil && err == nil {
+			alt, err = explain(conf, commands[:i+1], chosen, answers, everybody)
+		}
 		if err != nil {
 			return err
 		}
