@@ -137,6 +137,23 @@ func TestFloodReturnsTheRightToTheToken(t *testing.T) {
 	}
 }
 
+// A sequencer and its receipts would add to the load of a link whose queue is already full.
+func TestQueueReturnsTheRightToTheToken(t *testing.T) {
+	w := uniform(5, time.Millisecond).form(t)
+	w.converse(2, 1, 30, 10*time.Millisecond)
+	expect(t, "sequenced before", w.node(3).m.Sequenced(), true)
+	near := w.distance
+	w.distance = func(from, to totem.NodeID) time.Duration {
+		if from == 5 {
+			return 300 * time.Millisecond
+		}
+		return near(from, to)
+	}
+	w.converse(2, 1, 30, 100*time.Millisecond)
+	expect(t, "queue detected", slices.ContainsFunc(w.nodes, func(n *node) bool { return n.m.detector.Queueing() }), true)
+	expect(t, "sequenced beside the queue", w.node(3).m.Sequenced(), false)
+}
+
 // TestShortcutSearch overlaps conversations with loss, changes of the route, failures, live upgrades and rollbacks to a
 // release without the shortcuts. SEED runs one seed; SEEDS runs that many.
 func TestShortcutSearch(t *testing.T) {
