@@ -15,9 +15,11 @@ const (
 // srpMutants break order and membership: srp, the numbers, the driver and the packing layer.
 var srpMutants = []codeMutant{
 	{name: "requests are not served", file: fileRetransmit, seeds: 100, slow: true, edits: []edit{
-		{"			it = m.order.message(m.members.state, r.Seq)\n", "			if !MUTANT {\n				it = m.order.message(m.members.state, r.Seq)\n			}\n"}}},
+		{"			it = m.order.message(m.members.state, r.Seq)\n", "			if !MUTANT {\n				it = m.order.message(m.members.state, r.Seq)\n			}\n"}},
+		also: []codeMutant{withoutDirectRepair}},
 	{name: "gaps are not requested", file: fileOrdering, seeds: 100, slow: true, edits: []edit{
-		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}}},
+		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}},
+		also: []codeMutant{withoutDirectRepair}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
 		{"func (m *Machine) retransmitExpired() {\n", "func (m *Machine) retransmitExpired() {\n	if MUTANT {\n		return\n	}\n"}},
 		also: []codeMutant{{file: "totem/srp/fastretransmit.go", edits: []edit{
@@ -86,3 +88,7 @@ var srpMutants = []codeMutant{
 		edits: []edit{{"return d.pg.Reserve(n) }", "return d.pg.Reserve(n) || MUTANT }"}},
 		also:  []codeMutant{{file: "service/flow.go", edits: []edit{{"	case percent >= 75:\n", "	case percent >= 75 && !MUTANT:\n"}}}}},
 }
+
+// withoutDirectRepair leaves the requests on the token as the only way to repair loss.
+var withoutDirectRepair = codeMutant{file: "totem/srp/repair.go", edits: []edit{
+	{"	return m.short != nil && m.flow.tokenGoesFirst(", "	return !MUTANT && m.short != nil && m.flow.tokenGoesFirst("}}}
