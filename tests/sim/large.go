@@ -185,6 +185,9 @@ func (r *largeRun) within(d time.Duration) time.Duration {
 	return time.Duration(r.rnd.Float64() * float64(d))
 }
 
+// handOverPatience is how long the real daemon waits for a moment at which it can hand over.
+const handOverPatience = 20 * time.Second
+
 func (r *largeRun) upgradeInTurn() {
 	if r.Restart {
 		r.restartInTurn()
@@ -193,10 +196,11 @@ func (r *largeRun) upgradeInTurn() {
 	rings, replaced := r.configurations, r.faults["replaced"]
 	r.inRandomOrder(func(h *host) {
 		if h.up() {
-			h.proc.replace(replacePatience)
+			h.proc.replace(int(handOverPatience / replaceAgain))
 		}
 	})
-	r.run(replacePatience * replaceAgain)
+	r.runUntil(handOverPatience, func() bool { return r.faults["replaced"]-replaced == len(r.hosts) })
+	r.run(time.Second)
 	if n := r.faults["replaced"] - replaced; n < len(r.hosts) {
 		r.violate("handover", "only %d of %d daemons were upgraded", n, len(r.hosts))
 	}

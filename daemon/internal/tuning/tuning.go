@@ -95,8 +95,8 @@ const (
 	// MergePause is how long a ring that has just grown collects further nodes, at most a quarter of the consensus timeout. The ports
 	// of a switch return within a few seconds.
 	MergePause time.Duration = 2 * time.Second
-	// MergePauseFrom is the size of the smallest cluster that does so. A smaller one has few configuration changes anyway.
-	MergePauseFrom Nodes = 8
+	// LargeRing is the size of the smallest cluster that does so. A smaller one has few configuration changes, and loses few tokens.
+	LargeRing Nodes = 8
 	// ReturnWait, in intervals of the JOINs, lets a node of such a cluster complete a ring without this one, and propose the merge again.
 	ReturnWait Times = 8
 	// BriefRun is two rounds of probes. A node that runs for longer between its pauses is told of an eviction.

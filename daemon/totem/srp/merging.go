@@ -65,7 +65,7 @@ type mergePause struct {
 
 // installed takes whether a new ring has members from other rings.
 func (p *mergePause) installed(c *Config, now clock.Instant, merged bool) {
-	if *p = (mergePause{}); merged && c.uses(ruleDetector) && len(c.Nodes) >= tuning.MergePauseFrom {
+	if *p = (mergePause{}); merged && c.uses(ruleDetector) && len(c.Nodes) >= tuning.LargeRing {
 		p.until = now.Add(min(tuning.MergePause, c.Consensus/4))
 	}
 }
@@ -73,7 +73,7 @@ func (p *mergePause) installed(c *Config, now clock.Instant, merged bool) {
 // awaitsReturn reports whether to ignore a JOIN of another ring that lists this node as failed. Its sender is about to complete
 // its ring and to return. If a large cluster answered each rejection with another, they would not die out.
 func (p *mergePause) awaitsReturn(c *Config, now clock.Instant, s *membership, from totem.NodeID) bool {
-	if len(s.failed) > 0 || s.memb.has(from) || len(c.Nodes) < tuning.MergePauseFrom {
+	if len(s.failed) > 0 || s.memb.has(from) || len(c.Nodes) < tuning.LargeRing {
 		return false
 	}
 	p.rejectedAt = cmp.Or(p.rejectedAt, now)

@@ -124,6 +124,15 @@ func (m *Machine) receiveRepair(from totem.NodeID, trailer []byte, foreign bool)
 	return true
 }
 
+// noteRequests takes a token as it leaves. A large ring under load may lose it several times per rotation. Without a copy, the waits
+// for its retransmission would raise the mean rotation time from which they are derived, until the token timeout expires.
+func (m *Machine) noteRequests(t *wire.Token) {
+	if len(t.RTR) > 0 && len(m.members.memb) >= tuning.LargeRing && m.flow.tokenGoesFirst(m.members.state, m.members.memb) &&
+		!m.detector.Queueing() {
+		m.short.repairs.until = m.now.Add(tuning.LossMemory)
+	}
+}
+
 // copyTokenSoon sends the token twice on a lossy network. The loss of one is otherwise noticed only after a rotation.
 func (m *Machine) copyTokenSoon() {
 	if m.short != nil && m.now < m.short.repairs.until {

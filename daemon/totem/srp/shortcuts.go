@@ -105,6 +105,7 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (take
 	terms.Wanted = unanimous(&s.Accepting, light, members) && short.capable && favourable
 	short.right.Close(m.order.lacksRegular)
 	taken = short.right.Depart(t, s, terms, sent > 0)
+	m.noteRequests(t)
 	m.capability.passed(t, s, members, m.order.completeTo)
 	return taken
 }
