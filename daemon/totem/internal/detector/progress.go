@@ -148,6 +148,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	if m.Begin(now); m.Pending(pathmon.Detector) {
 		p.paths.begin(m, targets)
 		a = d.judge(now, tokenAt, lateness, candidates)
+		d.endFruitlessProbes(now)
 	}
 	a.Probe = m.Send(now)
 	return a

@@ -1,8 +1,11 @@
 package detector
 
 import (
+	"slices"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 	"github.com/corosync-go/corosync/daemon/internal/tuning"
 )
 
@@ -10,6 +13,17 @@ import (
 // membership change outlasts probeAfter, and the probes would slow the ring down for minutes.
 func (d *Detector) tolerance() time.Duration {
 	return max(min(10*d.Monitor.Interval-time.Second, d.cfg.Token/2), 0)
+}
+
+// endFruitlessProbes ends the probes of a large ring once it has worked for the token timeout, unless one has been lost or late.
+// Its rounds are so far apart that they would go on for minutes, and there is nothing to remember.
+func (d *Detector) endFruitlessProbes(now clock.Instant) {
+	p := &d.progress
+	neededAt := p.probeUntil.Add(-pathmon.Slots * d.Monitor.Interval)
+	doubtful := func(p *path) bool { return p.Answered == 0 || p.Sent&^p.Answered&^1 != 0 }
+	if d.tolerance() > 0 && now.Sub(neededAt) >= d.cfg.Token && !slices.ContainsFunc(p.paths.all, doubtful) {
+		p.probeUntil = 0
+	}
 }
 
 // tolerated is the account of the stalls that count against the tolerance.
