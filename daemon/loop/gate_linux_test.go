@@ -41,3 +41,22 @@ func TestIdleLoopLetsRuntimeSleep(t *testing.T) {
 		t.Error("the gate does not let the runtime sleep")
 	}
 }
+
+func TestOnlyANewNearTimerKeepsAnIdleLoopFromTheGate(t *testing.T) {
+	var p poller
+	if err := p.open(); err != nil {
+		t.Fatal(err)
+	}
+	defer p.close()
+	if p.gate == nil {
+		t.Skip("skip: the kernel does not nest epoll sets")
+	}
+	for i, step := range []struct {
+		wait           time.Duration
+		sooner, parked bool
+	}{{2 * shortWait, true, true}, {shortWait / 5, false, true}, {shortWait / 5, true, false}, {shortWait / 5, false, false}} {
+		if _, err := p.wait(step.wait, step.sooner); err != nil || p.parked != step.parked {
+			t.Errorf("wait %d: parked is %v, error %v", i, p.parked, err)
+		}
+	}
+}

@@ -31,6 +31,8 @@ type Loop struct {
 
 	clk clock.Clock
 	now clock.Instant
+	// waitedFor is the first timer at the last wait.
+	waitedFor clock.Instant
 
 	next, nextRun []func()
 	hooks         []func()
@@ -120,7 +122,9 @@ func (l *Loop) RunOnce(block bool) error {
 	if block && len(l.next) == 0 && !l.hasPosted() {
 		wait = l.untilNextTimer()
 	}
-	n, err := l.poll.wait(wait)
+	last := l.waitedFor
+	l.waitedFor = l.heap.first()
+	n, err := l.poll.wait(wait, l.waitedFor < last)
 	if err != nil {
 		return err
 	}

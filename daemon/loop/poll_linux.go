@@ -84,9 +84,12 @@ func (p *poller) closeGate() {
 }
 
 // wait waits up to d (negative: for ever) and returns the number of events in p.events.
-func (p *poller) wait(d time.Duration) (int, error) {
+// sooner says that the last turn has started the timer which ends the wait, as a node does when it expects a response.
+// An older timer that happens to be near does not keep an idle loop from the gate.
+func (p *poller) wait(d time.Duration, sooner bool) (int, error) {
+	idle := p.parked && !sooner && d != 0
 	p.parked = false
-	if p.gate == nil || d >= 0 && d <= shortWait {
+	if p.gate == nil || d >= 0 && d <= shortWait && !idle {
 		return p.block(d)
 	}
 	if p.quick >= busyTurns {

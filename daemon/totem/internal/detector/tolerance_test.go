@@ -3,6 +3,8 @@ package detector
 import (
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 )
 
 func TestMembershipChangesThatUseTolerance(t *testing.T) {
@@ -32,6 +34,37 @@ func TestMembershipChangesThatUseTolerance(t *testing.T) {
 			if got := tolerance - d.NextRound(now).Sub(now); got != used {
 				t.Errorf("%s: %v used, want %v", name, got, used)
 			}
+		}
+	}
+}
+
+func TestLargeRingKeepsProbingOnlyAfterALostProbe(t *testing.T) {
+	for _, c := range []struct {
+		nodes      int
+		lost, soon bool
+	}{{64, false, true}, {64, true, false}, {5, false, false}} {
+		cfg, d := withShortToken(c.nodes), new(Detector)
+		cfg.Token, cfg.Consensus = 4*time.Second, 5*time.Second
+		d.Configure(cfg)
+		d.Progress(start, false)
+		now, rounds := d.NextRound(start), 0
+		for lose := c.lost; rounds == 0 || d.Probing(); now = min(d.NextRound(now), now.Add(50*ms)) {
+			probes := d.Round(now, now, cfg.Nodes).Probe
+			for _, p := range probes {
+				if !lose {
+					d.Responded(now.Add(ms), p.To, p.ID, false)
+				}
+				lose = false
+			}
+			if len(probes) > 0 {
+				rounds++
+			}
+			if rounds > 0 {
+				d.Progress(now, true)
+			}
+		}
+		if soon := rounds < pathmon.Slots/2; soon != c.soon {
+			t.Errorf("%+v: %d rounds", c, rounds)
 		}
 	}
 }
