@@ -40,7 +40,10 @@ func (m *Machine) serveRequests(t *wire.Token, allowed uint32) uint32 {
 		served++
 		return false
 	})
-	m.slices.setCrowdedOut(whole && m.cfg.congestion().Full() || m.cfg.Adapt && served > 0 && served == allowed)
+	// New messages would only lengthen a queue. They then take a turn only if a configured limit is the cause.
+	exhausted := m.cfg.Adapt && served > 0 && served == allowed
+	configured := int(served) >= min(m.cfg.MaxMessages, m.cfg.WindowSize/max(len(m.members.memb), 1))
+	m.slices.setCrowdedOut(whole && m.cfg.congestion().Full() || exhausted && (configured || !m.detector.Queueing()))
 	return served
 }
 
