@@ -93,6 +93,14 @@ func TestLargeClusterFitsAScreen(t *testing.T) {
 	}
 }
 
+func TestHealthLineNamesEachFindingOnce(t *testing.T) {
+	c, b := assessed(large(8)), new(strings.Builder)
+	c.Findings = []Finding{{ID: "node-missing"}, {ID: "link-down"}, {ID: "node-missing"}}
+	if c.summaryText(b); !strings.HasSuffix(b.String(), "; node-missing, link-down\n") {
+		t.Error(b.String())
+	}
+}
+
 // BenchmarkLook is the client's work for one refresh.
 func BenchmarkLook(b *testing.B) {
 	for _, size := range []int{64, 128} {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
@@ -34,7 +35,7 @@ func (c *Cluster) summaryText(w io.Writer) {
 		if f.Muted {
 			id += " (muted)"
 		}
-		if len(ids) == 0 || ids[len(ids)-1] != id {
+		if !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
 	}

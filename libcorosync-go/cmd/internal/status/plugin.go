@@ -30,7 +30,7 @@ func pluginReport(w io.Writer, c *Cluster, err error) int {
 	shown := c.condense(active)
 	if code != pluginOK {
 		if summary = shown[0].What; len(shown) > 1 {
-			summary += fmt.Sprintf(" (and %d more)", len(shown)-1)
+			summary += fmt.Sprintf(" (further findings: %d)", len(shown)-1)
 		}
 	}
 	_, _ = fmt.Fprintf(w, "COROSYNC %s - %s | members=%d;;;0;%d votes=%d;;;0;%d findings=%d\n",
