@@ -16,10 +16,10 @@ const (
 var srpMutants = []codeMutant{
 	{name: "requests are not served", file: fileRetransmit, seeds: 100, slow: true, edits: []edit{
 		{"			it = m.order.message(m.members.state, r.Seq)\n", "			if !MUTANT {\n				it = m.order.message(m.members.state, r.Seq)\n			}\n"}},
-		also: []codeMutant{withoutDirectRepair}},
+		also: []codeMutant{{file: "totem/srp/repair.go", edits: []edit{{"	if it == nil {\n", "	if MUTANT || it == nil {\n"}}}}},
 	{name: "gaps are not requested", file: fileOrdering, seeds: 100, slow: true, edits: []edit{
 		{"if q.get(s) != nil || q.miss(s)", "if MUTANT || q.get(s) != nil || q.miss(s)"}},
-		also: []codeMutant{withoutDirectRepair}},
+		also: []codeMutant{{file: "totem/srp/repair.go", edits: []edit{{"		if m.order.lacksRegular(s) {", "		if !MUTANT && m.order.lacksRegular(s) {"}}}}},
 	{name: "token is not sent again", file: fileRetransmit, by: "TestTokenLostAtEachHop", edits: []edit{
 		{"func (m *Machine) retransmitExpired() {\n", "func (m *Machine) retransmitExpired() {\n	if MUTANT {\n		return\n	}\n"}},
 		also: []codeMutant{{file: "totem/srp/fastretransmit.go", edits: []edit{
@@ -88,7 +88,3 @@ var srpMutants = []codeMutant{
 		edits: []edit{{"return d.pg.Reserve(n) }", "return d.pg.Reserve(n) || MUTANT }"}},
 		also:  []codeMutant{{file: "service/flow.go", edits: []edit{{"	case percent >= 75:\n", "	case percent >= 75 && !MUTANT:\n"}}}}},
 }
-
-// withoutDirectRepair leaves the requests on the token as the only way to repair loss.
-var withoutDirectRepair = codeMutant{file: "totem/srp/repair.go", edits: []edit{
-	{"	return m.short != nil && m.flow.tokenGoesFirst(", "	return !MUTANT && m.short != nil && m.flow.tokenGoesFirst("}}}
