@@ -120,6 +120,7 @@ func (h syncHost) Members() []totem.NodeID     { return h.router.Members() }
 func (h syncHost) Ring() totem.RingID          { return h.router.Ring() }
 func (h syncHost) Quorate() bool               { return h.router.Quorum().Quorate }
 func (h syncHost) Occupied() bool              { return h.reloads > 0 || h.exiting }
+func (h syncHost) Synchronizing() bool         { return h.router.Syncing() }
 func (h syncHost) Isolate(isolated bool)       { h.driver.Isolate(isolated) }
 func (h syncHost) Tune(c *config.Config) error { return h.tune(c) }
 

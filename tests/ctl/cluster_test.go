@@ -112,7 +112,7 @@ func (c cluster) try(id, code int, script string, patterns ...string) (string, b
 	c.t.Logf("n%d# %s\n%s", id, script, out)
 	missing := slices.DeleteFunc(patterns, func(p string) bool { return regexp.MustCompile(p).MatchString(out) })
 	if netns.ExitCode(err) != code || len(missing) > 0 {
-		c.t.Errorf("got %v, want exit code %d; the output lacks %q", err, code, missing)
+		c.t.Errorf("got %v, want exit code %d; the output ends with %q, and lacks %q", err, code, out[max(len(out)-160, 0):], missing)
 		return out, false
 	}
 	return out, true

@@ -20,6 +20,8 @@ func (s *Sync) hello(t *transaction) {
 		s.abort(t, api.Refused, "it runs an earlier release, which lacks this operation; upgrade it")
 	case occupation != "":
 		s.abort(t, api.Busy, "the node is "+occupation)
+	case s.env.Synchronizing(): // the votes of the members are not known yet
+		s.abort(t, api.Busy, "the cluster is synchronizing after a membership change")
 	case outdated && t.Op == api.OpRotate:
 		s.abort(t, api.Busy, "another change came first")
 	case outdated:

@@ -263,3 +263,19 @@ func TestPendingRestart(t *testing.T) {
 		}
 	}
 }
+
+// corosyncctl join asks for the vote of a node as soon as that is a member, which may be before the members have exchanged their votes.
+func TestVoteForNodeThatIsJoining(t *testing.T) {
+	c := newCluster(t, 1, 2, "node.n2.quorum_votes=0")
+	n1, n2 := c.hosts[0], c.hosts[1]
+	c.stop(n2)
+	grant := n1.setting("node.n2.quorum_votes=1")
+	grant.Accept = []api.Kind{api.RiskVotes}
+	n1.latency, n2.latency = time.Microsecond, time.Microsecond
+	n2.boot()
+	if !c.world.RunUntil(time.Minute, func() bool { return len(n1.node.Router().Members()) == 2 }) {
+		t.Fatal("n2 has not joined")
+	}
+	n1.expect(grant, api.Busy, "synchronizing")
+	n1.expect(grant, api.Done)
+}

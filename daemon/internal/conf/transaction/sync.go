@@ -41,6 +41,8 @@ type Daemon interface {
 	Commit(c *config.Candidate, together bool) error
 	// Occupied reports whether a reload or the shutdown is in progress.
 	Occupied() bool
+	// Synchronizing reports whether the services are still exchanging their state after a membership change.
+	Synchronizing() bool
 
 	// CanStop returns why Stop would harm a client.
 	CanStop() error

@@ -275,6 +275,7 @@ func TestLargeAndSlow(t *testing.T) {
 			comments := bytes.Repeat([]byte("#"+strings.Repeat("x", 254)+"\n"), 1000)
 			n1.expect(n1.replacing(slices.Concat(n1.text(), comments, comments)), api.Refused, "255 KiB")
 			c.stop(c.hosts[1])
+			c.await("the end of the synchronization", func() bool { return !n1.node.Router().Syncing() })
 			n1.expect(n1.replacing(slices.Concat(n1.text(), comments)), api.Done)
 			c.hosts[1].boot()
 			c.converge()
