@@ -27,6 +27,9 @@ func (d *draw) largeNodes() {
 	}
 }
 
+// mediumNodes draws a ring that shares the probe budget as a large one does, and is small enough for all faults and options.
+func (d *draw) mediumNodes() { d.p.Nodes = 11 + d.IntN(10) }
+
 func (d *draw) largeToken() {
 	p := d.p
 	if p.Coefficient = initCoefficient; d.oneIn(5) {

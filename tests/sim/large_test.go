@@ -14,6 +14,11 @@ func TestLargeSearch(t *testing.T) {
 	runSeeds(t, 1, 15, "large")
 }
 
+// Beyond ten nodes, probes start later and end sooner. The rules for evictions must hold there too.
+func TestFaultyNodeAmongMany(t *testing.T) {
+	runSeeds(t, 1, 6, "nodes=11-20 lasting passing")
+}
+
 // largePlan is a ring whose timeouts and traffic per node do not depend on its size.
 func largePlan(t *testing.T, nodes int, lines string) Plan {
 	t.Helper()

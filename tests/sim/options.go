@@ -39,7 +39,8 @@ var dimensions = []dimension{
 		{"last_man_standing", 10, (*draw).lastManStanding}, {"allow_downscale", 10, nil}, {"weighted", 10, nil}, {"qdevice", 12, nil},
 	}},
 	{"nodes", []option{
-		{"1-2", 15, (*draw).fewNodes}, {"3", 35, nodes(3)}, {"4", 20, nodes(4)}, {"5+", 30, (*draw).manyNodes}, {"large", 0, (*draw).largeNodes},
+		{"1-2", 15, (*draw).fewNodes}, {"3", 35, nodes(3)}, {"4", 20, nodes(4)}, {"5+", 30, (*draw).manyNodes},
+		{"11-20", 0, (*draw).mediumNodes}, {"large", 0, (*draw).largeNodes},
 	}},
 	always("votes", (*draw).votes),
 	{"transport", []option{{"knet", 60, transportNamed("knet")}, {"udpu", 25, nil}, {"udp", 15, transportNamed("udp")}}},
@@ -75,16 +76,17 @@ var dimensions = []dimension{
 // conflicts are the options that cannot be combined: none of the first list goes with any of the second.
 var conflicts = []struct{ these, those, reason string }{
 	{"udp udpu", "links=2 links=3 encryption", "the daemon refuses these without knet"},
-	{"two_node", "nodes=3 nodes=4 nodes=5+", "the daemon ignores two_node in a larger cluster"},
+	{"two_node", "nodes=3 nodes=4 nodes=5+ nodes=11-20", "the daemon ignores two_node in a larger cluster"},
 	{"last_man_standing allow_downscale", "nodes=1-2", "two nodes cannot lose one and keep quorum"},
 	{"service=none", "staged race fencing old-release", "these are properties of a service"},
-	{"race", "fencing=no nodes=3 nodes=4 nodes=5+ majority wait_for_all auto_tie_breaker last_man_standing allow_downscale weighted qdevice",
+	{"race", "fencing=no nodes=3 nodes=4 nodes=5+ nodes=11-20 majority wait_for_all auto_tie_breaker last_man_standing allow_downscale weighted qdevice",
 		"only two quorate nodes with fencing race"},
 	{"old-release", "kv staged race", "that release has no key-value service, and does not guarantee what these scripts expect"},
 	{"large", "random partial lasting passing staged race", "these faults cost too much in a large ring"},
-	{filterEvents, "nodes=1-2 nodes=3 nodes=4 nodes=5+", "these are the events of a large ring"},
+	{filterEvents, "nodes=1-2 nodes=3 nodes=4 nodes=5+ nodes=11-20", "these are the events of a large ring"},
 	{"large", "two_node last_man_standing allow_downscale weighted qdevice c-nodes own-settings admin durable memory leases kv fencing old-release",
 		"the checks of a large ring assume equal corosync-go nodes, majority quorum and no service"},
+	{"nodes=11-20", "tuned own-settings", "a throttled ring cannot carry the traffic of so many nodes"},
 	{"rack switch cold-start", "sites tuned", "the limits on a membership change assume a LAN and the default keys"},
 }
 
