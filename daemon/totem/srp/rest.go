@@ -22,6 +22,8 @@ import (
 type resting struct {
 	passed wire.Rest // with the last token
 	due    bool      // this node has no work, and so refuses a sequencer
+	// announcedAt is the last visit that has announced a rest.
+	announcedAt clock.Instant
 	// workAt is the last visit that found new messages. brisk is set if that closely followed the one before.
 	workAt clock.Instant
 	brisk  bool
@@ -47,17 +49,22 @@ func (r *resting) visited(now clock.Instant, work bool) (expected bool) {
 }
 
 // pass returns the state in which a token leaves. It must keep moving while the other shortcuts need it.
-func (r *resting) pass(came wire.Rest, rep, able, done, needed bool) wire.Rest {
+func (r *resting) pass(now clock.Instant, came wire.Rest, rep, able, done, needed bool) wire.Rest {
 	r.due = done && came != wire.NoRest
 	switch {
 	case !able || came == wire.NoRest && !rep:
 		r.passed = wire.NoRest
 	case r.due && !needed && (came == wire.RestAnnounced || came == wire.RestOffered && rep):
-		r.passed = wire.RestAnnounced
+		r.passed, r.announcedAt = wire.RestAnnounced, now
 	default:
 		r.passed = wire.RestOffered
 	}
 	return r.passed
+}
+
+// recent reports whether the token rests between the messages. All members are near then, and there is no sequencer.
+func (r *resting) recent(now clock.Instant) bool {
+	return r.announcedAt != 0 && now.Sub(r.announcedAt) < tuning.RoutePause
 }
 
 // announced reports whether the last token left with the announcement of a rest.
@@ -81,7 +88,7 @@ func (m *Machine) followRest(t *wire.Token, rep bool) {
 	expected := short.rest.visited(m.now, m.order.seqUnchanged == 0)
 	done := !short.rest.waits(m.order.safe.all) && able && !expected && m.order.complete(t) && !m.hasMessages() && !m.waitingTransAck
 	came := s.Rest
-	s.Rest = short.rest.pass(came, rep, able, done, !short.capable || s.Appointment.Node != 0 || routing(s))
+	s.Rest = short.rest.pass(m.now, came, rep, able, done, !short.capable || s.Appointment.Node != 0 || routing(s))
 	// A cancellation that has overtaken the token has reset the count.
 	if s.Rest == wire.RestAnnounced {
 		m.order.announceRest(!rep || came == wire.RestAnnounced && m.order.seqUnchanged > 1)

@@ -99,3 +99,17 @@ func TestLossAroundARestIsRepairedSoon(t *testing.T) {
 		}
 	}
 }
+
+func TestRouteIsMeasuredOnlyWithoutARest(t *testing.T) {
+	w := uniform(6, 0).form(t, withRest)
+	w.converse(1, 3, 10, 200*time.Millisecond)
+	round := w.node(1).m.detector.Monitor.Round()
+	w.converse(1, 3, 60, 200*time.Millisecond)
+	expect(t, "the round of probes", w.node(1).m.detector.Monitor.Round(), round)
+
+	const d = 5 * time.Millisecond
+	w.distance = sites("ababab", d).distance
+	w.converse(1, 3, 100, 200*time.Millisecond)
+	_, length := w.route()
+	expect(t, "the route", length, 2*d)
+}

@@ -88,7 +88,8 @@ func (m *Machine) endShortcuts(t *wire.Token, sent uint32, mayAssign bool) (take
 	promises := !m.waitingTransAck && m.capability.promises(m.now)
 	short.capable = unanimous(&s.Capable, promises, members)
 
-	visit := route.Visit{Now: m.now, Light: !m.order.tokenHeld && !m.flow.loaded, Capable: short.capable, Off: m.cfg.ShortcutsOff}
+	idle := m.order.tokenHeld || short.rest.recent(m.now)
+	visit := route.Visit{Now: m.now, Light: !idle && !m.flow.loaded, Capable: short.capable, Off: m.cfg.ShortcutsOff}
 	if successor := short.route.Visit(visit, &m.detector.Monitor, s); successor != 0 {
 		m.members.reroute(successor)
 	}
