@@ -346,6 +346,9 @@ var Schema = []Key{
 	{Name: "nodelist.node.N.quorum_votes", Type: u32, Default: "1", Help: `
 		Votes of the node. Give 0 to a node that must not affect quorum. More than 1 favours the partition that contains
 		the node, but makes its failure more costly and disables last_man_standing.`},
+	{Name: "nodelist.node.N.site", Type: str, Help: `
+		Label of the place that the node shares with others, such as a room or a data centre. Status shows whether the
+		loss of a whole site would cost quorum. The label changes no vote.`},
 	{Name: "nodelist.node.N.pending", Type: str, Help: `
 		Marks a node that corosyncctl(8) is adding or removing, so that an interrupted command can be repeated. Only that
 		tool reads the key.`},
@@ -412,6 +415,13 @@ var Schema = []Key{
 		Votes of the device. The default lets a single node stay quorate with the device, and makes quorum depend on the
 		arbiter once a node is down. Set 1 for a plain tie breaker. It is required if expected_votes is set, or if a
 		node does not have exactly one vote.`},
+	{Name: "quorum.device.site", Type: str, Help: `
+		Site of the host that runs the arbiter, as for a node. Without it, status assumes a site of its own. The label
+		changes no vote.`},
+	{Name: "quorum.device.witness", Type: str, Help: `
+		Identifies the certificate of a witness that corosyncctl(8) has set up; do not edit it. With this key, the daemon
+		starts corosync-qdevice while model is set, and stops it otherwise. corosyncctl sets model only while the number
+		of nodes is even.`},
 	{Name: "quorum.device.master_wins", Type: u8, Ignored: true,
 		Help: `The daemon only stores it. A device enables this mode through votequorum_qdevice_master_wins(3).`},
 

@@ -32,6 +32,7 @@ const safeKeys = `
 	totem.downcheck totem.threads totem.rrp_mode totem.rrp_token_expired_timeout totem.rrp_problem_count_timeout
 	totem.rrp_problem_count_threshold totem.rrp_problem_count_mcast_threshold totem.rrp_autorecovery_check_timeout totem.vsftype
 	totem.interface.N.knet_ping_precision nodelist.node.N.pending quorum.provider_timeout quorum.votes quorum.leaving_timeout
+	nodelist.node.N.site quorum.device.site
 	quorum.device.master_wins system.qb_ipc_type system.sched_rr system.move_to_root_cgroup system.allow_knet_handle_fallback
 	resources.system.poll_period resources.process.poll_period logging.to_stderr logging.to_syslog logging.logfile_priority
 	logging.syslog_priority logging.syslog_facility logging.debug logging.timestamp logging.fileline logging.function_name logging.blackbox`
@@ -97,6 +98,9 @@ var riskyKeys = []riskyKey{
 	{ipcmsg.SplitServicesKey, api.RiskSplitBrain, "services could continue in two partitions, and lose acknowledged changes", unsetIn(ipcmsg.SplitServicesKey)},
 	{"quorum.auto_tie_breaker_node", api.RiskSplitBrain, "until all nodes have restarted, both halves of a split can win the tie", func(old, next values) bool {
 		return old(tieBreakerKey) == "" || next(tieBreakerKey) == ""
+	}},
+	{api.WitnessKey, api.RiskOverlap, "the old and the new witness could vote for different nodes; use 'corosyncctl invite --witness'", func(old, next values) bool {
+		return old(api.DeviceModelKey) == "" || next(api.DeviceModelKey) == ""
 	}},
 	{watchdogDeviceKey, api.RiskWatchdog, resetsHost, unsetIn(watchdogDeviceKey)},
 	{"resources.watchdog_timeout", api.RiskWatchdog, resetsHost, unsetIn(watchdogDeviceKey)},

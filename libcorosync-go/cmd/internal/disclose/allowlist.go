@@ -41,9 +41,9 @@ var allowlist = []struct {
 	{scalar, `totem\.interface(\.\d+)?`, `linknumber ringnumber broadcast mcastport ttl knet_(link_priority|pong_count|transport)
 		knet_ping_(interval|timeout|precision)`},
 	{scalar, `nodelist`, `local_node_pos`},
-	{word, `nodelist\.node(\.\d+)?`, `name ring\d_addr pending`},
+	{word, `nodelist\.node(\.\d+)?`, `name ring\d_addr pending site`},
 	{scalar, `nodelist\.node(\.\d+)?`, `nodeid quorum_votes`},
-	{word, `quorum`, `provider device\.model device\.net\.host`},
+	{word, `quorum`, `provider device\.(model|site|witness) device\.net\.host`},
 	{scalar, `quorum`, `provider_timeout expected_votes(_tracking)? two_node (cancel_)?wait_for_all last_man_standing(_window)?
 		auto_tie_breaker(_node)? allow_downscale allow_split_services votes leaving_timeout`},
 	{scalar, `quorum\.device`, `timeout sync_timeout votes master_wins`},
