@@ -37,6 +37,8 @@ type ConfigSync struct {
 	FencingGap func(fenceService bool) string
 	// Stop, optional, has the service manager stop the daemon after the services that depend on it.
 	Stop func()
+	// Witness, optional, runs a task for the witness in the background, and calls done on the loop.
+	Witness func(task api.WitnessTask, done func(api.WitnessReport))
 }
 
 func (n *Node) startConfigSync() {
@@ -51,7 +53,7 @@ func (n *Node) startConfigSync() {
 			Env: n.env.Files, Path: n.config.Path, Reader: reader.Read, CheckStart: e.CheckStart, Hazards: e.Hazards, CheckService: e.CheckService,
 		},
 		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: n.wall, Kept: e.Kept, FencingGap: e.FencingGap,
-		FenceService: func() bool { return n.db.Has(ipcmsg.FenceKey) },
+		FenceService: func() bool { return n.db.Has(ipcmsg.FenceKey) }, Witness: e.Witness,
 	})
 	if t, ok := n.transport.(*knet.Transport); ok {
 		t.SetNotices(n.configSync)

@@ -130,7 +130,7 @@ func (c *settings) recoveryTime(ctx context.Context) time.Duration {
 
 // arbitrationTime is how long a quorum device or provider may delay a new ring.
 func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
-	const defaultSync, defaultProvider = 30000, 2000
+	const defaultSync, defaultPoll, defaultProvider = 30000, 10000, 2000
 	var timeout uint32
 	if c.externalProvider(ctx) {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"provider_timeout")
@@ -138,8 +138,18 @@ func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
 	} else if device, _ := c.has(ctx, keyQuorum+"device.model"); device {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.sync_timeout")
 		timeout = cmp.Or(timeout, defaultSync)
+		if server, _ := c.has(ctx, keyQuorum+"device.net.host"); server {
+			poll, _ := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.timeout")
+			return serverWait(time.Duration(cmp.Or(poll, defaultPoll))*time.Millisecond, time.Duration(timeout)*time.Millisecond, c.recoveryTime(ctx))
+		}
 	}
 	return time.Duration(timeout) * time.Millisecond
+}
+
+// serverWait is the arbitration time with corosync-qnetd. That waits for a failed node while the ring does, for less than
+// sync_timeout. The wait begins at most one poll after the failure, which is when a device blocks on its hung daemon.
+func serverWait(poll, sync, recovery time.Duration) time.Duration {
+	return min(sync, poll+max(sync-recovery, 0))
 }
 
 func (c *settings) externalProvider(ctx context.Context) bool {

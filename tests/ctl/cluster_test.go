@@ -238,3 +238,10 @@ func (c cluster) startPackaged(id int) (text string) {
 	c.sh(id, 0, "corosync 2>/dev/null")
 	return text
 }
+
+// addFenceDevice gives the nodes a configuration of Pacemaker that has one.
+func (c cluster) addFenceDevice(ids ...int) {
+	for _, id := range ids {
+		c.sh(id, done, `mkdir -p /var/lib/pacemaker/cib && echo '<primitive class="stonith" type="fence_ipmilan"/>' >/var/lib/pacemaker/cib/cib.xml`)
+	}
+}

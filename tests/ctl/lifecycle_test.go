@@ -129,10 +129,3 @@ func TestResizeWhileANodeIsDown(t *testing.T) {
 	c.Start(2)
 	c.agree(2, 1, 1, 2)
 }
-
-// addFenceDevice gives the nodes a configuration of Pacemaker that has one.
-func (c cluster) addFenceDevice(ids ...int) {
-	for _, id := range ids {
-		c.sh(id, done, `mkdir -p /var/lib/pacemaker/cib && echo '<primitive class="stonith" type="fence_ipmilan"/>' >/var/lib/pacemaker/cib/cib.xml`)
-	}
-}

@@ -32,6 +32,7 @@ const (
 	OpChange  Op = "change"  // replaces the file on all members
 	OpRotate  Op = "rotate"  // replaces the key on all members
 	OpRetire  Op = "retire"  // makes the member Request.Node give up its files and stop; does not wait for that
+	OpWitness Op = "witness" // runs Request.Witness on all members; it is not undone where it has succeeded
 )
 
 // Request is one call. A transaction gets its response when it has ended, and continues if the client exits.
@@ -49,6 +50,8 @@ type Request struct {
 	Accept []Kind `json:"accept,omitempty"`
 	Node   uint32 `json:"node,omitempty"`
 	Entry  string `json:"entry,omitempty"`
+
+	Witness *WitnessTask `json:"witness,omitempty"`
 }
 
 // Outcome is how a request has ended.

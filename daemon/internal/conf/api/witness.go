@@ -14,11 +14,26 @@ const (
 // standard input, and writes a WitnessReport.
 const WitnessCommand = "__witness"
 
+// WitnessTimeout bounds that command. It is shorter than the timeout of a transaction's round.
+const WitnessTimeout = 35 * time.Second
+
+// The range of quorum.device.timeout for a new witness. corosync-qdevice sends a heartbeat every 0.8 of it, but at most one a second.
+const (
+	LeastWitnessTimeout = 1250 * time.Millisecond
+	MostWitnessTimeout  = 10 * time.Second
+)
+
+// WitnessSyncTimeout returns the least safe sync_timeout. The witness waits 2.5 heartbeats for a silent node before it votes,
+// and then needs two round trips.
+func WitnessSyncTimeout(timeout time.Duration) time.Duration { return 2*timeout + time.Second }
+
 // WitnessAction is what a node does for the witness.
 type WitnessAction string
 
 // The actions.
 const (
+	// WitnessPing does nothing. It shows that all members can run the other actions.
+	WitnessPing WitnessAction = "ping"
 	// WitnessCheck verifies that the packages are installed, and that Address, if set, accepts connections.
 	WitnessCheck WitnessAction = "check"
 	// WitnessInstall stops corosync-qdevice, and replaces the certificate. It is refused while the device has votes.

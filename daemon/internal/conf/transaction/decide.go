@@ -52,6 +52,9 @@ func (s *Sync) decide(t *transaction, checks reports) {
 
 // verdict returns a response whose outcome is empty if the transaction continues.
 func (s *Sync) verdict(t *transaction, checks reports) api.Response {
+	if t.Op == api.OpWitness {
+		return s.witnessVerdict(t, checks)
+	}
 	if len(s.errorsOf(t, checks)) == 0 && t.Op != api.OpRetire {
 		for _, id := range t.members {
 			if c := &checks[id].Check; c.Revision.After(s.newest()) && !c.Uncommitted && s.Behind() == "" {

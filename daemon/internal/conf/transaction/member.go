@@ -14,9 +14,9 @@ import (
 )
 
 func (s *Sync) hello(t *transaction) {
-	outdated := t.coordinator == s.self && t.Op != api.OpRetire && t.Base != s.running().digest
+	outdated := t.coordinator == s.self && t.Op != api.OpRetire && t.Op != api.OpWitness && t.Base != s.running().digest
 	switch occupation := s.occupation(); {
-	case t.Op != api.OpChange && t.Op != api.OpRotate && t.Op != api.OpRetire:
+	case t.Op != api.OpChange && t.Op != api.OpRotate && t.Op != api.OpRetire && (t.Op != api.OpWitness || t.Witness == nil || s.env.Witness == nil):
 		s.abort(t, api.Refused, "it runs an earlier release, which lacks this operation; upgrade it")
 	case occupation != "":
 		s.abort(t, api.Busy, "the node is "+occupation)
@@ -70,7 +70,10 @@ func (s *Sync) check(t *transaction) {
 		s.report(t, report{Errors: []string{err.Error()}})
 		return
 	}
-	t.store = s.store()
+	if t.store = s.store(); t.Op == api.OpWitness {
+		s.runWitnessTask(t)
+		return
+	}
 	var in inspection
 	running := s.running().text
 	s.write(func() error {

@@ -43,7 +43,7 @@ func (s *Sync) Request(body []byte, reply func([]byte)) {
 		s.state(req.Op == api.OpKey, respond)
 	case api.OpHistory:
 		s.history(req.Entry, respond)
-	case api.OpChange, api.OpRotate, api.OpRetire:
+	case api.OpChange, api.OpRotate, api.OpRetire, api.OpWitness:
 		s.propose(&req, respond)
 	default:
 		respond(failure(api.Refused, "the daemon does not know the operation %q; upgrade it", req.Op))

@@ -64,8 +64,10 @@ type Env struct {
 	// FencingGap and FenceService, both optional, are for api.State. The first may block.
 	FencingGap   func(fenceService bool) string
 	FenceService func() bool
-	Random       func() uint32
-	Wall         func() time.Time
+	// Witness, optional, runs a task in the background, and calls done on the loop.
+	Witness func(task api.WitnessTask, done func(api.WitnessReport))
+	Random  func() uint32
+	Wall    func() time.Time
 }
 
 // Sync is the part of one node.

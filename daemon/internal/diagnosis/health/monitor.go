@@ -9,6 +9,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/node"
 )
 
@@ -22,6 +23,8 @@ type Monitor struct {
 	// Offload runs work off the event loop, and afterwards the second function on it.
 	Offload func(work, then func())
 	Disks   []Disk
+	// Witness, optional, is the last inspection of corosync-qdevice.
+	Witness *api.WitnessReport
 	// PendingDurability is that of the supervisor.
 	PendingDurability func() (notYet, still []string)
 
@@ -72,7 +75,7 @@ func (m *Monitor) publish() {
 	list := slices.Concat(examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examinePriority(cfg),
 		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
 		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineOutdated(m.last.Outdated), examineRestart(m.DB),
-		examineDurability(m.PendingDurability()),
+		examineDurability(m.PendingDurability()), examineWitness(cfg, m.DB, m.Witness, time.Now()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)
 	if s := m.stack; s != nil {
 		timeouts := &withSilence(cfg, detection.Silence).Totem.Params

@@ -6,6 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -13,7 +14,7 @@ import (
 func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {
 	votes, gap := votesOf(cfg), s.fencingGap(db.Has(ipcmsg.FenceKey))
 	if cfg.Quorum.Device != "" {
-		return examineDevice(cfg, db, s)
+		return append(examineDevice(cfg, db, s), examineWitnessTimeouts(cfg, db)...)
 	}
 	if votes < 2 {
 		return nil
@@ -22,7 +23,7 @@ func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) 
 		list = append(list, finding{"unsafe-quorum", options + " is set, but " + gap,
 			"Both sides of a partition can keep quorum, run the same resources and corrupt their data.", s.removalAdvice(options, len(cfg.Nodes), votes)})
 	}
-	if votes%2 == 0 && !anyOn(db, "quorum.two_node") && !hasTieBreaker(db) {
+	if votes%2 == 0 && !anyOn(db, "quorum.two_node") && !hasTieBreaker(db) && !db.Has(api.WitnessKey) {
 		advice := s.tieBreakerAdvice(len(cfg.Nodes))
 		switch {
 		case votes == 2 && gap == "":
@@ -97,7 +98,7 @@ func (s *stack) removalAdvice(options string, nodes int, votes uint32) string {
 }
 
 func (s *stack) tieBreakerAdvice(nodes int) string {
-	const generic = "Add a node or a quorum device (corosync-qdevice), or set auto_tie_breaker and restart each node."
+	const generic = "Add a node, or a quorum device with corosyncctl invite --witness, or set auto_tie_breaker and restart each node."
 	switch {
 	case s.proxmox && nodes%2 == 1:
 		return "Add a node. Do not force pvecm qdevice setup: with an odd number of nodes it selects lms, which can lose changes to /etc/pve."

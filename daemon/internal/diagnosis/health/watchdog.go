@@ -7,6 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 )
 
 const (
@@ -21,9 +22,10 @@ const (
 	quorumPolicy = " With watchdog-only fencing, also set no-quorum-policy=suicide."
 )
 
-// deviceWait returns how long a new membership may wait for the vote of corosync-qdevice.
+// deviceWait returns how long a new membership may wait for the vote of corosync-qdevice. A witness without a vote counts,
+// because it gets one when the number of nodes changes.
 func deviceWait(cfg *config.Config, db *icmap.Map) time.Duration {
-	if cfg.Quorum.Device != "net" {
+	if cfg.Quorum.Device != "net" && !db.Has(api.WitnessKey) {
 		return 0
 	}
 	if ms, err := db.GetUint32("quorum.device.sync_timeout"); err == nil {

@@ -19,10 +19,10 @@ import (
 
 const systemctlTimeout = 30 * time.Second
 
-func (s *server) configSync() *node.ConfigSync {
+func (s *server) configSync(witness *witnessKeeper) *node.ConfigSync {
 	c := &node.ConfigSync{
 		Disk: storage.OS{}, CheckStart: checkStart, Hazards: hazards(s.cfg.System.StateDir), Kept: s.nodeState().Destinations,
-		FencingGap: health.FencingGap, CheckService: servicefile.Own().Check,
+		FencingGap: health.FencingGap, CheckService: servicefile.Own().Check, Witness: witness.run,
 	}
 	if os.Getenv("NOTIFY_SOCKET") != "" && os.Getenv("INVOCATION_ID") != "" {
 		c.Stop = s.stopUnit

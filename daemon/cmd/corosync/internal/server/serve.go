@@ -147,16 +147,21 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	defer lastWrite(release)
 	barrier := node.NewBarrierFile(cfg.System.StateDir, sys.Logger("VOTEQ"))
 	defer lastWrite(barrier.Wait)
+	witness := &witnessKeeper{server: s, config: cfg}
+	monitor := &health.Monitor{
+		DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store), Witness: &witness.report,
+		PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },
+	}
 	s.node, err = node.New(cfg, db, node.Env{
 		Turns: lp, Loop: lp, Net: machine.New(lp), Guardian: s.guardian, Logs: sys, Files: config.OS{}, Rand: generator, Store: store,
 		Diagnosis: &node.Diagnosis{
 			Marker: runMarker(lockFile), Version: version.String(),
-			Inspect: (&health.Monitor{
-				DB: db, Turns: lp, Offload: s.offload, Disks: s.disks(store),
-				PendingDurability: func() (notYet, still []string) { return s.services.PendingDurability() },
-			}).Update,
+			Inspect: func(c node.Condition) {
+				witness.follow(c.Config)
+				monitor.Update(c)
+			},
 		},
-		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{}, ConfigSync: s.configSync(), Nozzle: true,
+		Barrier: barrier, Sampler: mon.Proc{}, Platform: wd.Linux{}, ConfigSync: s.configSync(witness), Nozzle: true,
 		Offload: s.offload, ApplyLogging: sys.Apply, ReopenLogs: sys.Reopen,
 		DumpBlackbox:    func() { s.dumps.dump(s.cfg.System.StateDir, s.sys) },
 		DumpingBlackbox: s.dumps.busy.Load,
@@ -225,6 +230,7 @@ func serve(sys *logsys.System, db *icmap.Map, cfg *config.Config, lockFile strin
 	s.node.CloseHistory()
 	if s.node.Retired() {
 		s.setStateAside()
+		witness.leave()
 	}
 	return s.status
 }

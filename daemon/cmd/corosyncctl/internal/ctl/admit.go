@@ -45,6 +45,8 @@ type admission struct {
 	plan *api.Plan
 	// starting reports that the node's daemon may be running.
 	starting bool
+	// certificate is for the quorum device.
+	certificate *api.Certificate
 }
 
 // serve handles attempts until all nodes have joined, or the invitation ends.
@@ -56,15 +58,22 @@ func (s *session) serve(ctx context.Context, inv *invitation) error {
 		}
 		a := admission{session: s, invitation: inv, peer: peer{conn: conn, out: &s.output}, mark: fmt.Sprintf("%s%x", pendingJoin, random(4))}
 		s.relay = func(text string) { a.send(message{Step: stepNote, Note: text}) }
-		if err = a.run(ctx); err != nil {
+		run := a.run
+		if s.forWitness {
+			run = a.admitWitness
+		}
+		if err = run(ctx); err != nil {
 			a.undo(context.WithoutCancel(ctx), err)
 		}
 		s.relay = nil
-		if conn.Close(); err == nil {
+		switch conn.Close(); {
+		case err != nil:
+			s.note("An attempt to join has failed: %v", err)
+		case s.forWitness:
+			s.say("The witness %s has joined.", s.report.Witness.Host)
+		default:
 			s.report.Node, s.report.NodeID = a.entry.Name, a.entry.ID
 			s.say("%s has joined.", describeNode(a.entry.node()))
-		} else {
-			s.note("An attempt to join has failed: %v", err)
 		}
 	}
 	return nil
@@ -88,7 +97,7 @@ func (a *admission) run(ctx context.Context) error {
 	if !a.claimedBy(hello.Claim) {
 		a.claims = append(a.claims, hello.Claim)
 	}
-	a.send(message{Step: stepGrant, Entry: a.entry, State: files.State, Key: files.Key})
+	a.send(message{Step: stepGrant, Entry: a.entry, State: files.State, Key: files.Key, Certificate: a.certificate})
 	if err := a.awaitNode(ctx); err != nil {
 		return err
 	}
@@ -118,6 +127,9 @@ func (a *admission) negotiate(ctx context.Context) error {
 		return err
 	}
 	a.entry, a.force, a.accepted, a.timeout = m.Entry, m.Entry.Force, m.Entry.Accept, membershipTimeout(cfg)
+	if a.certificate, err = a.certificateForNode(ctx, state.Text); err != nil {
+		return err
+	}
 	if !a.entry.Refresh {
 		return a.add(ctx)
 	}
@@ -141,7 +153,10 @@ func (a *admission) add(ctx context.Context) error {
 		if a.entry.ID, err = wanted.assignID(state.Text, used); err != nil {
 			return nil, err
 		}
-		return markPending(state.Text, a.entry.node(), a.mark)
+		if text, err = markPending(state.Text, a.entry.node(), a.mark); err != nil {
+			return nil, err
+		}
+		return withSite(text, a.entry.ID, a.entry.Site)
 	}
 	whole, err := a.transact(ctx, api.Request{DryRun: true, Force: true}, keepFencing(func(state *api.State) ([]byte, error) {
 		text, err := adding(state)
@@ -190,6 +205,14 @@ func (a *admission) complete(ctx context.Context) error {
 		if a.plan != nil && last.Plan != nil { // the dry run could not count on the new member
 			a.plan.After, a.plan.Risks = last.Plan.After, last.Plan.Risks
 		}
+	} else if a.entry.Site != "" {
+		label := func(state *api.State) ([]byte, error) { return withSite(state.Text, a.entry.ID, a.entry.Site) }
+		if _, err := a.step(ctx, "set the site of "+a.entry.Name, label); err != nil {
+			a.note("Warning: the site of %s was not set: %v", a.entry.Name, err)
+		}
+	}
+	if fitted := a.refitWitness(ctx); fitted != nil && a.plan != nil {
+		a.plan.After = fitted.After
 	}
 	if a.joined++; a.joined == a.count {
 		a.listener.Close()

@@ -25,7 +25,8 @@ func (s *session) app() *cli.App {
 		{Name: "disable", Usage: "refuse changes to this node's files", Flags: []cli.Flag{s.ifNeededFlag()}, Action: s.action(s.disable, 0, 0)},
 		{Name: "status", Usage: "show membership, quorum, links and health", SkipFlagParsing: true, Action: s.action(s.status, 0, unlimited)},
 		{Name: "incidents", Usage: "show why nodes have left", ArgsUsage: "[NODE...]", SkipFlagParsing: true, Action: s.action(s.incidents, 0, unlimited)},
-		{Name: "ok-to-stop", Usage: "check whether nodes can stop safely", ArgsUsage: "[NODE...]", SkipFlagParsing: true, Action: s.action(s.okToStop, 0, unlimited)},
+		{Name: "ok-to-stop", Usage: "check whether nodes or a site can stop safely", ArgsUsage: "[NODE|SITE...]", SkipFlagParsing: true, Action: s.action(s.okToStop, 0, unlimited)},
+		s.witnessCommand(),
 		s.kvCommand(),
 		s.lockCommand(),
 		s.serviceCommand(),
@@ -75,12 +76,14 @@ func (s *session) changeFlags() []cli.Flag {
 func (s *session) nodeCommands() []*cli.Command {
 	link := &cli.StringSliceFlag{Name: "link", Usage: "this node's `ADDRESS`, interface or subnet, once for each link", Destination: &s.links}
 	name := &cli.StringFlag{Name: "node-name", Usage: "this node's `NAME`", DefaultText: "the host name", Destination: &s.nodeName}
+	site := &cli.StringFlag{Name: "site", Usage: "the `LABEL` of this host's site, which changes no vote", Destination: &s.site}
 	return []*cli.Command{
 		{Name: "init", Usage: "start an encrypted cluster of this one node", ArgsUsage: "[KEY=VALUE...]", Action: s.action(s.init, 0, unlimited),
 			Flags: append([]cli.Flag{
-				&cli.StringFlag{Name: "name", Usage: "the name of the `CLUSTER`", Value: "cluster", Destination: &s.clusterName}, link, name,
+				&cli.StringFlag{Name: "name", Usage: "the name of the `CLUSTER`", Value: "cluster", Destination: &s.clusterName}, link, name, site,
 			}, s.changeFlags()...)},
-		{Name: "invite", Usage: "print the command with which a node can join", Action: s.action(s.invite, 0, 0), Flags: []cli.Flag{
+		{Name: "invite", Usage: "print the command with which a node or a witness can join", Action: s.action(s.invite, 0, 0), Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "witness", Usage: "invite a host that only gives a third vote", Destination: &s.forWitness, DisableDefaultText: true},
 			&cli.UintFlag{Name: "count", Usage: "admit this `NUMBER` of nodes", Value: 1, Destination: &s.count},
 			&cli.DurationFlag{Name: "expires", Usage: "close the invitation after this `DURATION`", Value: defaultLifetime, Destination: &s.expires},
 			&cli.StringFlag{Name: "listen", Usage: "listen on this `ADDRESS`", DefaultText: "that of the first link", Destination: &s.listen},
@@ -88,8 +91,8 @@ func (s *session) nodeCommands() []*cli.Command {
 			&cli.BoolFlag{Name: "wait", Usage: "stay in the foreground until the nodes have joined", Destination: &s.wait, DisableDefaultText: true},
 			&cli.BoolFlag{Name: "cancel", Usage: "close all invitations of this node", Destination: &s.cancel, DisableDefaultText: true},
 		}},
-		{Name: "join", Usage: "add this node to a cluster, or refresh its files", ArgsUsage: "TOKEN|-", Action: s.action(s.join, 1, 1), Flags: append(s.riskFlags(),
-			link, name, &cli.UintFlag{Name: "node-id", Usage: "this node's `ID`", DefaultText: "the next unused one", Destination: &s.nodeID}, s.ifNeededFlag(),
+		{Name: "join", Usage: "add this host to a cluster, or refresh its files", ArgsUsage: "TOKEN|-", Action: s.action(s.join, 1, 1), Flags: append(s.riskFlags(),
+			link, name, site, &cli.UintFlag{Name: "node-id", Usage: "this node's `ID`", DefaultText: "the next unused one", Destination: &s.nodeID}, s.ifNeededFlag(),
 		)},
 		{Name: "remove", Usage: "remove a running or a dead node", ArgsUsage: "NODE", Flags: s.changeFlags(), Action: s.action(s.remove, 1, 1)},
 	}

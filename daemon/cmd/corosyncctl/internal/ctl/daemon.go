@@ -33,7 +33,7 @@ var (
 
 // callDaemon sends one request on a connection of its own, because the daemon may restart between two.
 func callDaemon(ctx context.Context, r api.Request) (res api.Response, err error) {
-	if r.Op != api.OpChange && r.Op != api.OpRotate && r.Op != api.OpRetire {
+	if r.Op != api.OpChange && r.Op != api.OpRotate && r.Op != api.OpRetire && r.Op != api.OpWitness {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, queryTimeout)
 		defer cancel()

@@ -17,4 +17,14 @@
 //
 // After a failure on either side, the new node restores its files and sends abort. The inviter withdraws the entry then,
 // or when the connection ends.
+//
+// A witness gets a signing request, but neither the file nor a key. The daemons run witnesstask.go on each member.
+//
+//	witnessjoin.go                         witnessadmit.go
+//	                      --- hello -->
+//	                      <- cluster --    the name, the UUID and the addresses
+//	checks the name       --- host --->    the members check their packages and the port
+//	starts corosync-qnetd <- request --    from here on, hosts change
+//	                      -- signed -->    names the witness without a vote, installs the certificate, grants the vote
+//	                      <- serving --
 package ctl

@@ -87,7 +87,7 @@ func (j *joiner) chooseEntry() (*entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &entry{ID: uint32(j.nodeID), Name: name, Force: j.force, Accept: j.accepted}
+	e := &entry{ID: uint32(j.nodeID), Name: name, Site: j.site, Force: j.force, Accept: j.accepted}
 	text := j.offer.State.Text
 	for _, n := range nodesOf(text) {
 		if j.isThisNode(n, name) {

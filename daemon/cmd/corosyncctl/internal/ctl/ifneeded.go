@@ -23,7 +23,7 @@ func (u *setup) hasCluster(args []string) bool {
 	name, _ := u.localName()
 	node, err := editor.Find(nodesOf(text), name)
 	settings, settingsErr := parseSettings(args)
-	if err != nil || settingsErr != nil || isPlaceholder(text) {
+	if err != nil || settingsErr != nil || isPlaceholder(text) || !u.hasSite(text, node) {
 		return false
 	}
 	wanted, err := applySettings(text, append([]setting{{"totem.cluster_name", u.clusterName}}, settings...))
@@ -32,6 +32,10 @@ func (u *setup) hasCluster(args []string) bool {
 	}
 	u.report.Node, u.report.NodeID = node.Name, node.ID
 	return !slices.ContainsFunc(u.links.Value(), func(link string) bool { return !hasLink(node, link) })
+}
+
+func (u *setup) hasSite(text []byte, n editor.Node) bool {
+	return u.site == "" || value(text, n.Key("site")) == u.site
 }
 
 // keepRunning completes an init whose files exist.
@@ -59,7 +63,7 @@ func (u *setup) hasJoined(token invite.Token) bool {
 	}
 	own, _ := nodeWithID(state.Text, state.NodeID)
 	cfg, err := load(state.Text, nil)
-	if err != nil || u.nodeName != "" && !own.Is(u.nodeName) || u.nodeID != 0 && uint32(u.nodeID) != own.ID ||
+	if err != nil || u.nodeName != "" && !own.Is(u.nodeName) || u.nodeID != 0 && uint32(u.nodeID) != own.ID || !u.hasSite(state.Text, own) ||
 		slices.ContainsFunc(u.links.Value(), func(link string) bool { return !hasLink(own, link) }) {
 		return false
 	}

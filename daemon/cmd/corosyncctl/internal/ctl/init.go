@@ -130,6 +130,9 @@ func (s *session) firstFile(node editor.Node, args []string) ([]byte, error) {
 	}
 	text, err := editor.AddNode(fmt.Appendf(nil, initialFile, s.clusterName, random(16), logDir), node)
 	if err == nil {
+		text, err = withSite(text, node.ID, s.site)
+	}
+	if err == nil {
 		text, err = applySettings(text, settings)
 	}
 	if err != nil {

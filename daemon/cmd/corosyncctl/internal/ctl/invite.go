@@ -37,6 +37,8 @@ func (s *session) invite(ctx context.Context, _ []string) error {
 		return fail(badUsage, "--expires must be positive and at most %v", maxLifetime)
 	case s.count == 0 || s.count > maxInvited:
 		return fail(badUsage, "--count must be from 1 to %d", maxInvited)
+	case s.forWitness && s.count != 1:
+		return fail(badUsage, "a cluster has one witness, so --witness takes no --count")
 	case s.port > math.MaxUint16:
 		return fail(badUsage, "--port must be at most %d", math.MaxUint16)
 	case os.Geteuid() != 0:
@@ -60,14 +62,19 @@ func (s *session) invite(ctx context.Context, _ []string) error {
 		return err
 	}
 	defer listener.Close()
+	if s.forWitness {
+		listener.Token.MarkForWitness()
+	}
 	t := listener.Token
 	s.report.Token, s.report.Address, s.report.Expires = t.Encode(), t.Addr.String(), t.Expires()
-	admitted := "one node"
+	where, admitted := "the new node", "one node"
 	if s.count > 1 {
 		admitted = fmt.Sprint(s.count, " nodes")
+	} else if s.forWitness {
+		where, admitted = "a third host that has the packages corosync and corosync-qnetd", "one witness"
 	}
-	s.note("On the new node, run 'corosyncctl join -' as root, and paste this line. It admits %s, until %s, through TCP port %d of %s.",
-		admitted, t.Expires().Format(time.DateTime), t.Addr.Port(), t.Addr.Addr())
+	s.note("On %s, run 'corosyncctl join -' as root, and paste this line. It admits %s, until %s, through TCP port %d of %s.",
+		where, admitted, t.Expires().Format(time.DateTime), t.Addr.Port(), t.Addr.Addr())
 	if s.printInvitation(); s.flush(nil) != exitOK || s.writeErr != nil {
 		return errors.New("the invitation could not be printed")
 	}
@@ -83,7 +90,7 @@ func (s *session) detachListener(ctx context.Context) error {
 		return err
 	}
 	cmd := exec.Command(self, "invite", "--wait", "--json", "--expires", s.expires.String(), "--port", fmt.Sprint(s.port), "--listen", s.listen,
-		"--count", fmt.Sprint(s.count))
+		"--count", fmt.Sprint(s.count), fmt.Sprint("--witness=", s.forWitness))
 	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Setsid: true}
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -143,6 +150,11 @@ func (s *session) checkInviter(ctx context.Context) (*config.Config, error) {
 		return nil, fail(api.Refused, "this cluster uses the loopback address, which no other node can reach; run 'corosyncctl init' first")
 	case state.Obstacle != "":
 		return nil, fail(api.Refused, "%s", state.Obstacle)
+	}
+	if s.forWitness {
+		if _, err := s.checkWitnessHost(ctx, witness{}); err != nil {
+			return nil, err
+		}
 	}
 	res, err := s.call(ctx, api.Request{Op: api.OpChange, Base: state.Digest, Text: state.Text, DryRun: true, Force: true})
 	if err == nil && res.Outcome == api.Refused {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/invite"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
@@ -31,6 +32,8 @@ type joiner struct {
 	entry *entry
 	// started reports that the inviter may grant the vote at any moment.
 	started bool
+	// certified reports that the certificate for the quorum device has been installed.
+	certified bool
 }
 
 func (s *session) join(ctx context.Context, args []string) error {
@@ -40,6 +43,9 @@ func (s *session) join(ctx context.Context, args []string) error {
 	token, err := s.readToken(args[0])
 	if err != nil {
 		return err
+	}
+	if token.ForWitness() {
+		return s.joinAsWitness(ctx, token)
 	}
 	u, err := s.beginSetup(ctx)
 	if err != nil {
@@ -97,6 +103,7 @@ func (j *joiner) run(ctx context.Context, token invite.Token) error {
 	if err := j.start(ctx); err != nil {
 		return err
 	}
+	j.startDevice(ctx, grant.State.Text)
 	j.started = true
 	j.send(message{Step: stepStarted})
 	done, err := j.expect(context.WithoutCancel(ctx), stepDone)
@@ -125,6 +132,9 @@ func (j *joiner) negotiate(ctx context.Context, token invite.Token) (grant messa
 		return grant, err
 	}
 	if err := cmp.Or(j.checkOldCluster(ctx), j.services.CheckPacemaker(), j.checkEntry()); err != nil {
+		return grant, err
+	}
+	if err := j.checkDevice(ctx); err != nil {
 		return grant, err
 	}
 	j.send(message{Step: stepEntry, Entry: j.entry})
@@ -196,6 +206,9 @@ func (j *joiner) prepare(ctx context.Context, grant message) error {
 	if err == nil {
 		err = j.install(grant.State.Text, grant.Key, !j.entry.Refresh || !j.sameCluster())
 	}
+	if err == nil {
+		err = j.installCertificate(ctx, grant)
+	}
 	if err != nil {
 		return err
 	}
@@ -224,6 +237,9 @@ func (j *joiner) giveUp(ctx context.Context, cause error) error {
 	case j.started && (!j.aborted || outcomeOf(cause) == api.Uncertain):
 		j.finish()
 		return fail(api.Uncertain, "%v\nthis node keeps running, but may lack its vote; repeat the join with a new invitation", cause)
+	}
+	if j.certified && !j.entry.Refresh {
+		_ = qdevice.Forget(ctx) // a certificate that remains is replaced by the next join
 	}
 	j.undo()
 	if errors.Is(cause, errPeerLost) { // the end of the connection also stops an inviter that is waiting for its turn
@@ -254,8 +270,5 @@ func (j *joiner) reportSuccess(done message) {
 	}
 	if missing := slices.DeleteFunc(done.Extras, func(name string) bool { return nodestate.Exists(filepath.Join(dir, name)) }); len(missing) > 0 {
 		j.note("The inviting node has more files in %s, which you may need to copy: %s", dir, strings.Join(missing, " "))
-	}
-	if hasDevice(text) && !j.entry.Refresh {
-		j.note("The cluster has a quorum device: set up corosync-qdevice and its certificate on this node.")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/invite"
@@ -24,6 +25,13 @@ const (
 	stepDone     = "done"
 	stepAbort    = "abort"
 	stepNote     = "note" // progress of the inviter, at any time
+
+	// The steps of a witness, after hello.
+	stepCluster = "cluster"
+	stepHost    = "host"
+	stepRequest = "request"
+	stepSigned  = "signed"
+	stepServing = "serving"
 )
 
 // stepTimeout bounds the wait for a peer that is connected but stalled.
@@ -46,6 +54,26 @@ type message struct {
 	Plan  *api.Plan  `json:"plan,omitempty"`  // done
 	// Extras, in done, lists the inviter's files that a join does not copy.
 	Extras []string `json:"extras,omitempty"`
+	// Certificate, in grant, is for the quorum device.
+	Certificate *api.Certificate `json:"certificate,omitempty"`
+	// Witness is in all steps of a witness, which gets neither State nor Key.
+	Witness *witnessMessage `json:"witness,omitempty"`
+}
+
+type witnessMessage struct {
+	witness // host, signed and serving
+
+	Cluster string `json:"cluster,omitempty"` // cluster
+	UUID    string `json:"uuid,omitempty"`    // cluster, if it has one yet, and request
+	// Current, in cluster, is the ID of the present witness. Members are the addresses of the nodes.
+	Current string   `json:"current,omitempty"`
+	Members []string `json:"members,omitempty"`
+
+	Force  bool       `json:"force,omitempty"` // host
+	Accept []api.Kind `json:"accept,omitempty"`
+	// DER is the signing request in request, and the certificate in signed.
+	DER []byte `json:"der,omitempty"`
+	CA  []byte `json:"ca,omitempty"` // signed
 }
 
 // link is the inviter's end of a link.
@@ -60,6 +88,7 @@ type entry struct {
 	ID    uint32                  `json:"id"` // 0 lets the inviter choose
 	Name  string                  `json:"name"`
 	Links [editor.MaxLinks]string `json:"links"`
+	Site  string                  `json:"site,omitempty"`
 	// Refresh requests only the files, for a node that is listed.
 	Refresh bool       `json:"refresh,omitempty"`
 	Force   bool       `json:"force,omitempty"`
@@ -77,7 +106,8 @@ func (m message) valid() bool {
 			return false
 		}
 	}
-	return (m.State != nil || !needsState) && (m.Entry != nil || !needsEntry)
+	needsWitness := slices.Contains([]string{stepCluster, stepHost, stepRequest, stepSigned, stepServing}, m.Step)
+	return (m.State != nil || !needsState) && (m.Entry != nil || !needsEntry) && (m.Witness != nil || !needsWitness)
 }
 
 // peer is the other node of a join.

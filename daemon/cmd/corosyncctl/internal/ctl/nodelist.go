@@ -90,6 +90,14 @@ func withVote(text []byte, id uint32) ([]byte, error) {
 	return d.adjustQuorum(text)
 }
 
+// withSite labels a listed node, unless the label is empty.
+func withSite(text []byte, id uint32, site string) ([]byte, error) {
+	if n, listed := nodeWithID(text, id); listed && site != "" {
+		return editor.Set(text, n.Key("site"), site)
+	}
+	return text, nil
+}
+
 // withoutNode deletes a node, if it is listed.
 func withoutNode(text []byte, id uint32) ([]byte, error) {
 	if _, listed := nodeWithID(text, id); !listed {

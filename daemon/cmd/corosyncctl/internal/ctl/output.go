@@ -102,6 +102,7 @@ type report struct {
 	KV       any             `json:"kv,omitempty"` // one of the types in kvoutput.go
 	Lock     *lockReport     `json:"lock,omitempty"`
 	Snapshot *snapshotReport `json:"snapshot,omitempty"`
+	Witness  *witnessReport  `json:"witness,omitempty"`
 }
 
 // output prints text as a command proceeds, or collects it for one JSON document.

@@ -60,7 +60,7 @@ func (d *draft) adjustQuorum(old []byte) ([]byte, error) {
 	}
 	switch {
 	case after.voters == before.voters:
-	case after.voters == 2 && after.votes == 2 && !hasDevice(old) && number(old, tieBreakerKey) == 0:
+	case after.voters == 2 && after.votes == 2 && !witnessOf(old).exists() && number(old, tieBreakerKey) == 0:
 		d.set(twoNodeKey, 1)
 	default:
 		d.unset(twoNodeKey)
@@ -114,11 +114,12 @@ func (d *draft) dropTieBreaker(id uint32) {
 func (s *session) adviseOnQuorum(text []byte) {
 	switch {
 	case number(text, twoNodeKey) != 0:
-		s.note("two_node is on: either node stays quorate without the other, so both need a tested fence device. " +
-			"Locks and replicated services also need the fencing service, or they wait for an administrator after a failure.")
-	case count(text).voters == 2 && count(text).votes == 2 && !hasDevice(text) && number(text, tieBreakerKey) == 0 && value(text, "quorum.provider") != "":
-		s.note("Quorum needs both nodes. To survive the failure of one, add a third node or a quorum device. " +
-			"Or set up a fence device, and then set quorum.two_node; a watchdog alone is not enough.")
+		s.note("two_node is on: either node stays quorate without the other, so both need a tested fence device. "+
+			"Locks and replicated services also need the fencing service, or they wait for an administrator after a failure. "+
+			"A witness avoids both; see %s.", twoNodesPage)
+	case count(text).voters == 2 && count(text).votes == 2 && !witnessOf(text).exists() && number(text, tieBreakerKey) == 0 && value(text, "quorum.provider") != "":
+		s.note("Quorum needs both nodes. To survive the failure of one, add a witness with 'corosyncctl invite --witness'. "+
+			"For the other choices, see %s.", twoNodesPage)
 	case number(text, tieBreakerKey) != 0 && count(text).votes%2 == 1 && number(text, "quorum.wait_for_all") == 0:
 		// The key stays, because running daemons could not turn it on again.
 		s.note("auto_tie_breaker is suspended until the number of votes is even again.")

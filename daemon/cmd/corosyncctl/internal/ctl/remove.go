@@ -116,6 +116,7 @@ func (s *session) removeNode(ctx context.Context, node editor.Node, running bool
 	if !running {
 		s.note("%s was not a member, and may still have the old configuration. It must stay off the network until its corosync.conf is deleted.", node)
 	}
+	s.refitWitness(ctx)
 	s.removeFromPacemaker(ctx, node)
 	s.adviseOnQuorum(a.text)
 	s.note("If %s leaves your control, replace the key that it knew: corosyncctl key rotate", node)

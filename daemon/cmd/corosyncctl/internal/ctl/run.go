@@ -16,7 +16,8 @@ import (
 type options struct {
 	force, dryRun, wait, cancel   bool
 	clusterName, nodeName, listen string
-	ifNeeded                      bool
+	site                          string
+	ifNeeded, forWitness          bool
 	links                         cli.StringSlice
 	accepted                      riskNames
 	nodeID, port, count           uint
@@ -48,6 +49,9 @@ func (s *session) execute(ctx context.Context, args []string) int {
 	if len(args) > 1 && args[0] == completeCommand {
 		s.print(strings.Join(s.complete(ctx, app, args[1:]), "\n"))
 		return exitOK
+	}
+	if len(args) == 1 && args[0] == api.WitnessCommand {
+		return s.runWitnessTask(ctx)
 	}
 	line := arrange(app, args)
 	if s.json = line.json; line.incomplete != "" {

@@ -161,6 +161,9 @@ func (u *setup) start(ctx context.Context) error {
 
 // finish starts the dependent services, and lists the replaced files.
 func (u *setup) finish() {
+	if text, _ := os.ReadFile(config.DefaultPath); !hasDevice(text) { // the previous cluster's would fail
+		u.services.Omit(host.DeviceUnit)
+	}
 	if err := u.services.StartDependents(); err != nil {
 		u.note("Warning: %v", err)
 	}

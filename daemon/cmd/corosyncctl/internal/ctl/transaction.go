@@ -90,10 +90,13 @@ func (s *session) transact(ctx context.Context, r api.Request, change edit) (a a
 
 // step is one of the transactions of join and remove. Their edits are idempotent, so an interrupted one is repeated.
 func (s *session) step(ctx context.Context, summary string, change edit) (attempt, error) {
-	change = keepFencing(change)
-	a, err := s.transact(ctx, s.stepRequest(summary), change)
+	return s.repeatable(ctx, s.stepRequest(summary), keepFencing(change))
+}
+
+func (s *session) repeatable(ctx context.Context, r api.Request, change edit) (attempt, error) {
+	a, err := s.transact(ctx, r, change)
 	if a.Outcome == api.Uncertain {
-		if again, err := s.transact(ctx, s.stepRequest(summary), change); err == nil {
+		if again, err := s.transact(ctx, r, change); err == nil {
 			return again, nil
 		}
 	}

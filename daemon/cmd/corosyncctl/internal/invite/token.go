@@ -13,7 +13,9 @@ import (
 
 const (
 	tokenVersion = 1
-	secretBytes  = 16
+	// witnessVersion marks an invitation for a witness. Release 0.4.0 refuses it, and does not join as a node.
+	witnessVersion = 2
+	secretBytes    = 16
 )
 
 var (
@@ -39,6 +41,13 @@ type tokenHead struct {
 // Expires returns when the listener closes, by its own clock.
 func (t Token) Expires() time.Time { return time.Unix(int64(t.head.Expires), 0) }
 
+// ForWitness reports whether the invitation is for a witness. That only informs the invited host: the listener's owner decides
+// what it hands out.
+func (t Token) ForWitness() bool { return t.head.Version == witnessVersion }
+
+// MarkForWitness makes ForWitness true.
+func (t *Token) MarkForWitness() { t.head.Version = witnessVersion }
+
 // Encode returns the text that ParseToken reads.
 func (t Token) Encode() string {
 	b, _ := binary.Append(nil, binary.BigEndian, t.head) // neither can fail
@@ -53,7 +62,7 @@ func ParseToken(text string) (t Token, err error) {
 	if err != nil || end < 1 || crc32.ChecksumIEEE(b[:end]) != binary.BigEndian.Uint32(b[end:]) {
 		return t, errMalformed
 	}
-	if b[0] != tokenVersion {
+	if b[0] != tokenVersion && b[0] != witnessVersion {
 		return t, errors.New("the token is from a newer release; upgrade corosync on this node")
 	}
 	n, err := binary.Decode(b[:end], binary.BigEndian, &t.head)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
@@ -13,13 +14,15 @@ import (
 
 const (
 	corosyncUnit = "corosync.service"
-	daemonLock   = "/var/run/corosync.pid"
+	// DeviceUnit is that of the quorum device.
+	DeviceUnit = "corosync-qdevice.service"
+	daemonLock = "/var/run/corosync.pid"
 	// exitTimeout covers the daemon's wait for its components.
 	exitTimeout = 90 * time.Second
 )
 
 // dependents are the units that systemd stops with corosync, but does not start with it.
-var dependents = []string{"corosync-qdevice.service", "corosync-notifyd.service", pacemakerUnit}
+var dependents = []string{DeviceUnit, "corosync-notifyd.service", pacemakerUnit}
 
 // Services controls the daemon, and remembers how it found it. Its actions cannot be interrupted, because the state
 // would then be unknown.
@@ -127,6 +130,11 @@ func (s *Services) Enable() error {
 		return nil
 	}
 	return systemctl("enable", corosyncUnit)
+}
+
+// Omit keeps StartDependents from starting a unit.
+func (s *Services) Omit(unit string) {
+	s.active = slices.DeleteFunc(s.active, func(u string) bool { return u == unit })
 }
 
 // StartDependents starts the other units that Stop has stopped.

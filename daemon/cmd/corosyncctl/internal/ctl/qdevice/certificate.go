@@ -1,0 +1,216 @@
+package qdevice
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
+)
+
+// The nicknames that the two daemons look for.
+const (
+	caNickname      = "QNet CA"
+	clusterNickname = "Cluster Cert"
+)
+
+// ID identifies a witness by the certificate of its CA.
+func ID(ca []byte) string { return fmt.Sprintf("%.8x", sha256.Sum256(ca)) }
+
+// database is the directory of an NSS database.
+type database string
+
+func (d database) path(name string) string { return filepath.Join(string(d), name) }
+
+func (d database) exists() bool {
+	return nodestate.Exists(d.path("cert9.db")) || nodestate.Exists(d.path("cert8.db"))
+}
+
+// tool runs certutil or pk12util. A password is empty, and must not be asked for.
+func (d database) tool(ctx context.Context, name string, args ...string) (string, error) {
+	password := []string{"-f", os.DevNull}
+	if name == "pk12util" {
+		password = []string{"-K", "", "-W", ""}
+	}
+	return host.Run(ctx, append(append([]string{name, "-d", string(d)}, args...), password...)...)
+}
+
+func (d database) create(ctx context.Context) error {
+	if err := os.MkdirAll(string(d), 0o700); err != nil {
+		return err
+	}
+	_, err := host.Run(ctx, "certutil", "-d", string(d), "-N", "--empty-password")
+	return err
+}
+
+// load imports data, which the tools read only from a file.
+func (d database) load(ctx context.Context, data []byte, name string, args ...string) error {
+	path := d.path("import")
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		return err
+	}
+	_, err := d.tool(ctx, name, append(args, "-i", path)...)
+	return errors.Join(err, os.Remove(path))
+}
+
+func (d database) trust(ctx context.Context, ca []byte) error {
+	return d.load(ctx, ca, "certutil", "-A", "-n", caNickname, "-t", "CT,c,c")
+}
+
+// certificate returns the one that lasts longest, because a renewal leaves several under one nickname.
+func (d database) certificate(ctx context.Context, nickname string) (latest *x509.Certificate, err error) {
+	out, err := d.tool(ctx, "certutil", "-L", "-a", "-n", nickname)
+	if err != nil {
+		return nil, err
+	}
+	for block, rest := pem.Decode([]byte(out)); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil && (latest == nil || c.NotAfter.After(latest.NotAfter)) {
+			latest = c
+		}
+	}
+	if latest == nil {
+		return nil, fmt.Errorf("%s has no valid certificate %q", d, nickname)
+	}
+	return latest, nil
+}
+
+func (d database) export(ctx context.Context) (*api.Certificate, error) {
+	ca, err := d.certificate(ctx, caNickname)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("/run", "corosyncctl-key-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	path := filepath.Join(dir, "p12")
+	if _, err := d.tool(ctx, "pk12util", "-o", path, "-n", clusterNickname); err != nil {
+		return nil, err
+	}
+	key, err := os.ReadFile(path)
+	return &api.Certificate{CA: ca.Raw, Key: key}, err
+}
+
+// Request is a new key of a cluster, which awaits its certificate. It must be closed.
+type Request struct {
+	// DER is the signing request.
+	DER []byte
+	db  database
+}
+
+// NewRequest generates a key. corosync-qnetd compares the subject with the name of the cluster.
+func NewRequest(ctx context.Context, cluster string) (*Request, error) {
+	dir, err := os.MkdirTemp("/run", "corosyncctl-key-")
+	if err != nil {
+		return nil, err
+	}
+	r := &Request{db: database(dir)}
+	noise, request := r.db.path("noise"), r.db.path("request")
+	if err = errors.Join(r.db.create(ctx), os.WriteFile(noise, []byte(rand.Text()+rand.Text()), 0o600)); err == nil {
+		_, err = r.db.tool(ctx, "certutil", "-R", "-s", "CN="+cluster, "-z", noise, "-o", request)
+	}
+	if err == nil {
+		r.DER, err = os.ReadFile(request)
+	}
+	if err != nil {
+		r.Close()
+		return nil, err
+	}
+	return r, nil
+}
+
+// Complete joins the key with the certificate that a CA has issued for it.
+func (r *Request) Complete(ctx context.Context, ca, issued []byte) (*api.Certificate, error) {
+	if err := r.db.trust(ctx, ca); err != nil {
+		return nil, err
+	}
+	if err := r.db.load(ctx, issued, "certutil", "-A", "-n", clusterNickname, "-t", "u,u,u"); err != nil {
+		return nil, err
+	}
+	return r.db.export(ctx)
+}
+
+// Close deletes the key.
+func (r *Request) Close() { _ = os.RemoveAll(string(r.db)) }
+
+const nodeDatabase = database(api.CertificateDir)
+
+// ErrNoCertificate is the error of a node without a database.
+var ErrNoCertificate = errors.New("this node has no certificate for the witness")
+
+// Export returns the certificate of this node.
+func Export(ctx context.Context) (*api.Certificate, error) {
+	if !nodeDatabase.exists() {
+		return nil, ErrNoCertificate
+	}
+	return nodeDatabase.export(ctx)
+}
+
+// Installed describes the certificate of this node.
+type Installed struct {
+	ID, Cluster string
+	Expires     time.Time
+}
+
+// Inspect reads the certificate of this node.
+func Inspect(ctx context.Context) (Installed, error) {
+	if !nodeDatabase.exists() {
+		return Installed{}, ErrNoCertificate
+	}
+	ca, err := nodeDatabase.certificate(ctx, caNickname)
+	if err != nil {
+		return Installed{}, err
+	}
+	own, err := nodeDatabase.certificate(ctx, clusterNickname)
+	if err != nil {
+		return Installed{}, err
+	}
+	in := Installed{ID: ID(ca.Raw), Cluster: own.Subject.CommonName, Expires: own.NotAfter}
+	if ca.NotAfter.Before(in.Expires) {
+		in.Expires = ca.NotAfter
+	}
+	return in, nil
+}
+
+// Install replaces the certificate of this node. managed lets the daemon delete it along with the witness.
+func Install(ctx context.Context, c *api.Certificate, managed bool) error {
+	next := nodeDatabase + ".new"
+	defer func() { _ = os.RemoveAll(string(next)) }()
+	if err := errors.Join(os.RemoveAll(string(next)), next.create(ctx)); err != nil {
+		return err
+	}
+	// The scripts of corosync-qdevice expect the password file.
+	err := errors.Join(next.trust(ctx, c.CA), next.load(ctx, c.Key, "pk12util"), os.WriteFile(next.path("pwdfile.txt"), nil, 0o600))
+	if err == nil && managed {
+		err = nodestate.WriteFile(next.path(filepath.Base(api.WitnessMark)), nil, 0o600)
+	}
+	if err == nil {
+		err = discard()
+	}
+	if err == nil {
+		err = os.Rename(string(next), string(nodeDatabase))
+	}
+	if err != nil {
+		return err
+	}
+	return diskfile.Sync(filepath.Dir(string(nodeDatabase)))
+}
+
+// discard deletes a database of corosyncctl, and sets any other aside.
+func discard() error {
+	if nodestate.Exists(api.WitnessMark) || !nodeDatabase.exists() {
+		return os.RemoveAll(string(nodeDatabase))
+	}
+	return new(nodestate.Backup).Move(string(nodeDatabase))
+}

@@ -1,0 +1,98 @@
+package qdevice
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os/exec"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
+)
+
+const (
+	// DefaultPort is that of corosync-qnetd.
+	DefaultPort = "5403"
+	// registeredName is the name under which corosync-qdevice votes.
+	registeredName = "Qdevice"
+	probeTimeout   = 5 * time.Second
+)
+
+// require names the package that lacks one of the executables.
+func require(pkg string, executables ...string) error {
+	for _, name := range executables {
+		if _, err := exec.LookPath(host.Program(name)); err != nil {
+			return fmt.Errorf("the package %s is not installed: %s is missing", pkg, name)
+		}
+	}
+	return nil
+}
+
+func requireNSS() error { return require("libnss3-tools (nss-tools with dnf)", "certutil", "pk12util") }
+
+// CheckNode returns which package a node lacks.
+func CheckNode() error {
+	if err := require("corosync-qdevice", "corosync-qdevice", "corosync-qdevice-tool"); err != nil {
+		return err
+	}
+	return requireNSS()
+}
+
+// Probe returns why this node cannot connect to a witness.
+func Probe(ctx context.Context, address string) error {
+	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		name, port, _ := net.SplitHostPort(address)
+		return fmt.Errorf("cannot reach TCP port %s of the witness %s; check the route and the firewalls: %w", port, name, err)
+	}
+	return conn.Close()
+}
+
+func device() host.Helper {
+	h := host.FindHelper("corosync-qdevice")
+	h.Systemd = h.Systemd && host.DaemonIsUnit()
+	return h
+}
+
+// field returns a value from the output of corosync-qdevice-tool or corosync-qnetd-tool.
+func field(status, name string) string {
+	if m := regexp.MustCompile(`(?m)^` + name + `:\s*(.*)$`).FindStringSubmatch(status); m != nil {
+		return strings.TrimSpace(m[1])
+	}
+	return ""
+}
+
+// Start makes corosync-qdevice run, now and at boot. It reads its keys only once, so one with another witness is restarted.
+func Start(ctx context.Context, witness, port string) error {
+	h := device()
+	if status, err := h.Ask(ctx, "-s"); err == nil && field(status, "QNetd host") != witness+":"+port {
+		if err := Stop(ctx); err != nil {
+			return err
+		}
+	}
+	return h.Start(ctx)
+}
+
+// Stop ends corosync-qdevice, now and at boot, and withdraws any vote that it has left.
+func Stop(ctx context.Context) error {
+	if err := device().Stop(ctx); err != nil {
+		return err
+	}
+	// It stays registered if it is killed, or if it finds no device in the configuration.
+	if client, err := votequorum.Dial(ctx, votequorum.Options{}); err == nil {
+		_ = client.QdeviceUnregister(ctx, registeredName) // mostly it has done that itself
+		_ = client.Close()
+	}
+	return nil
+}
+
+// Forget stops corosync-qdevice, and discards its certificate.
+func Forget(ctx context.Context) error {
+	if err := Stop(ctx); err != nil {
+		return err
+	}
+	return discard()
+}

@@ -1,0 +1,178 @@
+package qdevice
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/user"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
+)
+
+const (
+	serverDatabase = database("/etc/corosync/qnetd/nssdb")
+	serverAccount  = "coroqnetd"
+
+	// serverOptions require TLS, and let the server wait 2.5 heartbeats for a silent node. Such a node keeps its vote for up
+	// to 2.25, so with the default of 1.5 the other side gets the vote while it still has it.
+	serverOptions = "-s req -S dpd_interval_coefficient=2.5"
+	requiresTLS   = "Required (client certificate required)"
+)
+
+// Server is the corosync-qnetd of this host.
+type Server struct {
+	daemon host.Helper
+	// status is the output of its tool. It is empty while the server is stopped.
+	status string
+}
+
+// FindServer returns the server, or why it cannot be a witness.
+func FindServer(ctx context.Context) (*Server, error) {
+	if err := cmp.Or(require("corosync-qnetd", "corosync-qnetd", "corosync-qnetd-tool", "corosync-qnetd-certutil"), requireNSS()); err != nil {
+		return nil, err
+	}
+	s := &Server{daemon: host.FindHelper("corosync-qnetd")}
+	if serverDatabase.exists() {
+		ca, err := serverDatabase.certificate(ctx, caNickname)
+		if err != nil {
+			return nil, err
+		}
+		if time.Now().After(ca.NotAfter) {
+			return nil, fmt.Errorf("the CA of corosync-qnetd has expired; stop the server, and delete %s", serverDatabase)
+		}
+	}
+	if !s.daemon.Running() {
+		return s, nil
+	}
+	return s, s.query(ctx)
+}
+
+func (s *Server) query(ctx context.Context) (err error) {
+	if s.status, err = s.daemon.Ask(ctx, "-s"); err == nil && strings.HasPrefix(field(s.status, "TLS"), "Unsupported") {
+		return errors.New("corosync-qnetd runs without TLS; remove '-s off' from its options, and restart it")
+	}
+	return err
+}
+
+// Port returns the TCP port of the server. That of a stopped one is assumed to be the default.
+func (s *Server) Port() string {
+	address := field(s.status, "QNetd address")
+	return cmp.Or(address[strings.LastIndexByte(address, ':')+1:], DefaultPort)
+}
+
+// Listen stands in for a stopped server, so that the nodes can test the port before anything changes.
+func (s *Server) Listen(ctx context.Context) (stop func(), err error) {
+	if s.status != "" {
+		return func() {}, nil
+	}
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", ":"+DefaultPort)
+	if err != nil {
+		return nil, fmt.Errorf("corosync-qnetd is stopped, and its port is not free: %w", err)
+	}
+	return func() { _ = l.Close() }, nil
+}
+
+func ownerFile(cluster string) string { return serverDatabase.path("cluster-" + cluster + ".uuid") }
+
+// issuedFile is where corosync-qnetd-certutil leaves a certificate, also for pcs, crmsh and pvecm.
+func issuedFile(cluster string) string { return serverDatabase.path("cluster-" + cluster + ".crt") }
+
+// Usage is what a server knows about the name of a cluster.
+type Usage struct {
+	// Known reports that a cluster has it. UUID is that cluster's, if corosyncctl has set it up.
+	Known bool
+	UUID  string
+	// Connected reports that nodes use it now.
+	Connected bool
+}
+
+// Usage looks up the name of a cluster.
+func (s *Server) Usage(ctx context.Context, cluster string) (u Usage, err error) {
+	uuid, _ := os.ReadFile(ownerFile(cluster)) // it may be absent
+	u.UUID = strings.TrimSpace(string(uuid))
+	if s.status != "" {
+		var list string
+		list, err = s.daemon.Ask(ctx, "-l", "-c", cluster)
+		u.Connected = strings.Contains(list, "Node ID")
+	}
+	u.Known = u.Connected || u.UUID != "" || nodestate.Exists(issuedFile(cluster))
+	return u, err
+}
+
+// Start makes the server run, now and at boot. It returns a warning if the server keeps options that are less safe.
+func (s *Server) Start(ctx context.Context) (warning string, err error) {
+	fresh := !serverDatabase.exists()
+	if fresh {
+		if err := createCA(ctx); err != nil {
+			return "", err
+		}
+	}
+	// A restart would take the vote from clusters that may depend on it, and they may not use TLS. Without a unit, it would
+	// also lose the options.
+	if s.status != "" && !fresh && (field(s.status, "Connected clusters") != "0" || !s.daemon.Active()) {
+		if field(s.status, "TLS") != requiresTLS || s.daemon.Systemd && !nodestate.Exists(s.daemon.DropIn()) {
+			warning = "the running corosync-qnetd keeps its options. While all its clusters have all their nodes, restart it with: " + serverOptions
+		}
+		return warning, s.daemon.Start(ctx) // enables it
+	}
+	if err := cmp.Or(s.daemon.Stop(ctx), s.daemon.Override(ctx, "-f "+serverOptions+" $COROSYNC_QNETD_OPTIONS")); err != nil {
+		return "", err
+	}
+	if err := s.daemon.Start(ctx, strings.Fields(serverOptions)...); err != nil {
+		if s.daemon.Override(ctx, "") == nil && s.status != "" {
+			_ = s.daemon.Start(ctx) // as it was found
+		}
+		return "", err
+	}
+	if err = s.query(ctx); err == nil && field(s.status, "TLS") != requiresTLS {
+		warning = "COROSYNC_QNETD_OPTIONS lets corosync-qnetd accept clients without a certificate; remove its options -s and -c."
+	}
+	return warning, err
+}
+
+// Systemd reports whether the server has a unit.
+func (s *Server) Systemd() bool { return s.daemon.Systemd }
+
+// createCA also lets the server's account read the database, as Debian's package does.
+func createCA(ctx context.Context) error {
+	if out, err := host.Run(ctx, "corosync-qnetd-certutil", "-i", "-G"); err != nil || !serverDatabase.exists() {
+		return fmt.Errorf("corosync-qnetd-certutil cannot create %s:\n%s", serverDatabase, out)
+	}
+	if group, err := user.LookupGroup(serverAccount); err == nil {
+		gid, _ := strconv.Atoi(group.Gid)
+		for _, name := range []string{".", "cert9.db", "key4.db"} {
+			_ = os.Chown(serverDatabase.path(name), -1, gid) // if that is denied, the start reports it
+		}
+	}
+	return nil
+}
+
+// Sign reserves the name of a cluster, and issues a certificate for it. It returns that and the CA's.
+func (s *Server) Sign(ctx context.Context, cluster, uuid string, request []byte) (ca, issued []byte, err error) {
+	if r, err := x509.ParseCertificateRequest(request); err != nil || r.Subject.CommonName != cluster {
+		return nil, nil, fmt.Errorf("the signing request is not one of the cluster %q", cluster)
+	}
+	authority, err := serverDatabase.certificate(ctx, caNickname)
+	if err != nil {
+		return nil, nil, err
+	}
+	path := serverDatabase.path("cluster-" + cluster + ".crq")
+	defer func() { _ = os.Remove(path) }()
+	err = errors.Join(nodestate.WriteFile(ownerFile(cluster), []byte(uuid+"\n"), 0o644), os.WriteFile(path, request, 0o600), os.RemoveAll(issuedFile(cluster)))
+	if err != nil {
+		return nil, nil, err
+	}
+	out, _ := host.Run(ctx, "corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster) // its exit code ignores that of certutil
+	if issued, _ = os.ReadFile(issuedFile(cluster)); len(issued) == 0 {
+		return nil, nil, fmt.Errorf("corosync-qnetd-certutil has issued no certificate:\n%s", out)
+	}
+	return authority.Raw, issued, nil
+}

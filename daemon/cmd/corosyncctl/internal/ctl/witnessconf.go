@@ -1,0 +1,139 @@
+package ctl
+
+import (
+	"cmp"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
+	"github.com/corosync-go/corosync/daemon/config"
+	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+)
+
+const (
+	clusterNameKey = "totem.cluster_name"
+	deviceSection  = "quorum.device"
+	deviceSiteKey  = "quorum.device.site"
+	deviceHostKey  = "quorum.device.net.host"
+	devicePortKey  = "quorum.device.net.port"
+	deviceTLSKey   = "quorum.device.net.tls"
+	algorithmKey   = "quorum.device.net.algorithm"
+)
+
+var errWitnessChanged = fail(api.Refused, "another administrator has changed the witness meanwhile; see 'corosyncctl witness status'")
+
+// witness is the quorum device of a file.
+type witness struct {
+	Host string `json:"host"`
+	Port string `json:"port"`
+	Site string `json:"site,omitempty"`
+	// Managed reports that corosyncctl has set it up, and Voting that the cluster expects its vote.
+	Managed bool   `json:"managed"`
+	Voting  bool   `json:"voting"`
+	ID      string `json:"-"` // see api.WitnessKey
+}
+
+func witnessOf(text []byte) witness {
+	id := value(text, api.WitnessKey)
+	return witness{
+		Host: value(text, deviceHostKey), Port: cmp.Or(value(text, devicePortKey), qdevice.DefaultPort), Site: value(text, deviceSiteKey),
+		Managed: id != "", Voting: hasDevice(text), ID: id,
+	}
+}
+
+func (w witness) exists() bool { return w.Managed || w.Voting }
+
+func (w witness) address() string { return net.JoinHostPort(w.Host, w.Port) }
+
+func (w witness) usesTLS(text []byte) bool {
+	return w.Host != "" && !slices.Contains([]string{"off", "no", "0"}, strings.ToLower(value(text, deviceTLSKey)))
+}
+
+// witnessTimeouts returns quorum.device.timeout and sync_timeout. docs/two-nodes.md derives them.
+func witnessTimeouts(cfg *config.Config, text []byte) (timeout, sync time.Duration) {
+	const defaultToken = 3000
+	token := time.Duration(cmp.Or(number(text, "totem.token"), defaultToken)) * time.Millisecond
+	detection := cfg.Totem.Token() + cfg.Totem.Consensus()
+	timeout = min(max(min(token, detection*5/11), api.LeastWitnessTimeout), api.MostWitnessTimeout)
+	return timeout, api.WitnessSyncTimeout(timeout)
+}
+
+// withWitness names a witness, which has no vote yet. Other keys of the section, such as heuristics, stay.
+func withWitness(text []byte, w witness) ([]byte, error) {
+	cfg, err := load(text, nil)
+	if err != nil {
+		return nil, err
+	}
+	d := draft{text: text}
+	d.setWitnessVote(false)
+	timeout, sync := witnessTimeouts(cfg, text)
+	d.set(api.WitnessKey, w.ID)
+	d.setUnless(deviceSiteKey, w.Site, "")
+	d.set("quorum.device.timeout", timeout.Milliseconds())
+	d.set("quorum.device.sync_timeout", sync.Milliseconds())
+	d.set(deviceHostKey, w.Host)
+	d.setUnless(devicePortKey, w.Port, qdevice.DefaultPort)
+	d.set(deviceTLSKey, "required")
+	d.set(algorithmKey, "ffsplit")
+	return d.text, d.err
+}
+
+// setUnless sets a key, or deletes it if the value is the default.
+func (d *draft) setUnless(key, v, byDefault string) {
+	if v == byDefault {
+		d.unset(key)
+	} else {
+		d.set(key, v)
+	}
+}
+
+// setWitnessVote gives the device one vote, or takes all. An expected_votes that only repeats the sum is deleted.
+func (d *draft) setWitnessVote(voting bool) {
+	nodes, device, next := count(d.text).votes, 0, 0
+	if hasDevice(d.text) {
+		device = number(d.text, deviceVotesKey)
+	}
+	if voting {
+		next = 1
+		d.set(api.DeviceModelKey, "net")
+		d.set(deviceVotesKey, next)
+		d.unset(twoNodeKey)
+	} else {
+		d.unset(api.DeviceModelKey)
+		d.unset(deviceVotesKey)
+	}
+	if expected := number(d.text, expectedKey); expected > nodes+device {
+		d.set(expectedKey, expected-device+next)
+	} else {
+		d.unset(expectedKey)
+	}
+}
+
+// fitWitness lets a witness of corosyncctl vote exactly if the nodes can split evenly. With an odd number of nodes, its vote
+// would raise the quorum, so that no node could fail beside it.
+func fitWitness(text []byte) ([]byte, error) {
+	w, t := witnessOf(text), count(text)
+	wanted := t.nodes%2 == 0 && t.voters == t.nodes && t.votes == t.nodes
+	if !w.Managed || w.Voting == wanted || !needsOneVoteEach(text) && w.Voting {
+		return text, nil
+	}
+	d := draft{text: text}
+	d.setWitnessVote(wanted)
+	return d.text, d.err
+}
+
+// withoutWitness deletes any quorum device. Two nodes get two_node if they are to rely on fencing instead.
+func withoutWitness(text []byte, twoNode bool) ([]byte, error) {
+	if !witnessOf(text).exists() {
+		return text, nil
+	}
+	d := draft{text: text}
+	d.setWitnessVote(false)
+	d.unset(deviceSection)
+	if t := count(text); twoNode && t.voters == 2 && t.votes == 2 {
+		d.set(twoNodeKey, 1)
+	}
+	return d.text, d.err
+}
