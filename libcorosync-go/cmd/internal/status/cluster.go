@@ -37,6 +37,11 @@ type Cluster struct {
 
 	Components []Component `json:"components"`
 
+	// Tolerance is nil without quorum, without votequorum, and while the ring is stalled.
+	Tolerance *Tolerance `json:"failure_tolerance"`
+
+	twoNode bool
+
 	width int // of the terminal, or 0
 }
 
@@ -76,6 +81,10 @@ type Node struct {
 	// LeftCause and LeftAt say why and when a missing node left, if a member saw it.
 	LeftCause string     `json:"left_cause"`
 	LeftAt    *time.Time `json:"left_at"`
+
+	Site string `json:"site"`
+
+	masterWins bool // of its quorum device
 
 	keys map[string]string
 }

@@ -163,6 +163,7 @@ func (c *Cluster) nodesSummary(w io.Writer) {
 		})...)
 	}
 	_ = t.Flush()
+	c.sitesText(w)
 	c.paragraph(w, "", "For a row per node: corosync-status | less")
 	_, _ = fmt.Fprintln(w)
 }

@@ -5,6 +5,7 @@
 //	check    findings: what will hurt, why, and what to do
 //	severity ranks them; mute and plugin build on that
 //	incidents, stop, bundle: the history, --ok-to-stop and --bundle
+//	predict  votequorum's decision after a failure; tolerance and stop build on that
 //	text     the view as tables; live shows them again and again
 //	web      the same as a page
 package status

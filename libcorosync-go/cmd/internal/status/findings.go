@@ -67,7 +67,7 @@ func (c *Cluster) findingsText(w io.Writer, list []Finding, brief bool) {
 	}
 }
 
-// softwareText lists the version of each member, and the quorum device.
+// softwareText lists the version of each member, the quorum device, and the failures that quorum survives.
 func (c *Cluster) softwareText(w io.Writer) {
 	version := func(n *Node) string {
 		if !n.Member {
@@ -78,12 +78,7 @@ func (c *Cluster) softwareText(w io.Writer) {
 	for text, nodes := range c.nodesBy(version) {
 		c.paragraph(w, "", "version "+text+": "+c.memberList(nodes, ", "))
 	}
-	if d := c.Device; d != nil {
-		var states []string
-		for state, nodes := range c.nodesBy(func(n *Node) string { return n.Device }) {
-			states = append(states, state+" on "+c.memberList(nodes, ", "))
-		}
-		c.paragraph(w, "", fmt.Sprintf("quorum device %s, %d vote(s): %s", strings.TrimSpace(d.Model+" "+d.Host), d.Votes, strings.Join(states, "; ")))
-	}
+	c.deviceText(w)
+	c.toleranceText(w)
 	_, _ = fmt.Fprintln(w)
 }

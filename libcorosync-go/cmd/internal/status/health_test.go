@@ -187,7 +187,7 @@ func TestOKToStop(t *testing.T) {
 			n.Votes = 1
 		}
 		x.change(c)
-		if v := c.okToStop(x.stop); v.OK != (x.refuse == "") || !strings.Contains(strings.Join(v.Reasons, " "), x.refuse) {
+		if v := c.okToStop(failureSet{nodes: x.stop}); v.OK != (x.refuse == "") || !strings.Contains(strings.Join(v.Reasons, " "), x.refuse) {
 			t.Errorf("%s: %+v", name, v)
 		}
 	}

@@ -20,6 +20,7 @@ var modifiers = map[string][]string{
 	"node":  {"incidents", "ok-to-stop", "mute", "unmute"},
 	"since": {"incidents"},
 	"for":   {"mute"},
+	"site":  {"ok-to-stop"},
 
 	"for-good": {"ok-to-stop"},
 
@@ -46,13 +47,16 @@ func mode(c *cli.Context) (string, error) {
 		return "", fmt.Errorf("--%s cannot be combined with --%s", chosen[0], chosen[1])
 	}
 	name := strings.Join(chosen, "")
-	for _, option := range []string{"wait", "node", "since", "for", "for-good", webserver.ConfigFlag} {
+	for _, option := range []string{"wait", "node", "site", "since", "for", "for-good", webserver.ConfigFlag} {
 		if modes := modifiers[option]; c.IsSet(option) && !slices.Contains(modes, name) {
 			return "", fmt.Errorf("--%s applies only to --%s", option, strings.Join(slices.DeleteFunc(slices.Clone(modes), func(m string) bool { return m == "" }), ", --"))
 		}
 		if c.Duration(option) < 0 {
 			return "", fmt.Errorf("--%s must not be negative", option)
 		}
+	}
+	if c.IsSet("site") && c.Bool("for-good") {
+		return "", errors.New("--site cannot be combined with --for-good")
 	}
 	return name, nil
 }
@@ -81,7 +85,8 @@ func (r *runner) run(ctx context.Context, c *cli.Context) error {
 		cluster, err := r.await(ctx, func(c *Cluster) bool { return c.Health == healthOK })
 		return exitWith(pluginReport(r.stdout, cluster, err))
 	case "ok-to-stop":
-		return r.okToStop(ctx, nodes, asJSON, c.Bool("for-good"))
+		sites, _ := c.Generic("site").(*labelsValue)
+		return r.okToStop(ctx, nodes, *sites, asJSON, c.Bool("for-good"))
 	case "mute":
 		return r.mute(ctx, c.String("mute"), nodes, c.Duration("for"))
 	case "unmute":
@@ -110,18 +115,20 @@ func (r *runner) await(ctx context.Context, good func(*Cluster) bool) (*Cluster,
 	}
 }
 
-func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON, forGood bool) error {
+func (r *runner) okToStop(ctx context.Context, nodes, labels []string, asJSON, forGood bool) error {
 	var verdict *StopVerdict
 	var unknown error
 	c, err := r.await(ctx, func(c *Cluster) bool {
-		var ids []uint32
-		if ids, unknown = c.resolve(nodes); len(ids) == 0 {
-			ids = []uint32{c.Here}
+		var o failureSet
+		var sites []string
+		if o, sites, unknown = c.resolveStop(nodes, labels); unknown == nil && forGood {
+			_, unknown = c.resolve(nodes) // corosyncctl remove takes no site
 		}
 		if unknown != nil {
 			return true
 		}
-		verdict = r.judge(ctx, c, ids, forGood)
+		verdict = r.judge(ctx, c, o, forGood)
+		verdict.Sites = append(verdict.Sites, sites...)
 		return verdict.OK
 	})
 	if err = errors.Join(err, unknown); err != nil {
@@ -139,13 +146,15 @@ func (r *runner) okToStop(ctx context.Context, nodes []string, asJSON, forGood b
 }
 
 // judge answers whether the nodes can go, for a restart or for good.
-func (r *runner) judge(ctx context.Context, c *Cluster, nodes []uint32, forGood bool) *StopVerdict {
-	predict, check := c.okToStop, r.checkRestart
+func (r *runner) judge(ctx context.Context, c *Cluster, o failureSet, forGood bool) *StopVerdict {
+	var v *StopVerdict
+	check := r.checkRestart
 	if forGood {
-		predict, check = c.okToRemove, r.checkStored
+		v, check = c.okToRemove(o.nodes), r.checkStored
+	} else {
+		v = c.okToStop(o)
 	}
-	v := predict(nodes)
-	if !c.Still {
+	if !c.Still && len(o.nodes) > 0 {
 		check(ctx, c, v)
 		r.checkFencing(ctx, c, v, forGood)
 	}

@@ -52,6 +52,7 @@ func App(stdout, stderr io.Writer) *cli.App {
 			&cli.StringFlag{Name: "unmute", Usage: "end the mute of the health check `ID`"},
 			&cli.StringFlag{Name: "bundle", Usage: "write a support bundle without keys to `FILE`, a .tar.gz"},
 			&cli.StringSliceFlag{Name: "node", Usage: "apply --incidents, --ok-to-stop, --mute or --unmute to this `NODE`, by name or ID"},
+			&cli.GenericFlag{Name: "site", Value: &labelsValue{}, Usage: "apply --ok-to-stop to all nodes of this `SITE`, and to a witness there"},
 			&cli.StringFlag{Name: "since", Value: "0", DefaultText: "all", Usage: "with --incidents: only those since `TIME`, such as 7d, 2026-03-04 or 14:30"},
 			&cli.GenericFlag{Name: "for", Value: &durationValue{24 * time.Hour}, Usage: "with --mute: for this `DURATION`; 0 is without end"},
 			&cli.DurationFlag{Name: "wait", Usage: "retry for at most `DURATION` until the cluster is healthy or the check passes"},

@@ -81,7 +81,7 @@ func (c *Cluster) justJoined(nodes []uint32, within time.Duration) bool {
 
 // assess runs the health checks. It orders the findings by severity, muted ones last.
 func (c *Cluster) assess() {
-	c.Findings, c.Health = c.check(), healthOK
+	c.Findings, c.Health, c.Tolerance = c.check(), healthOK, c.tolerance()
 	mutes := c.mutes()
 	for i := range c.Findings {
 		f := &c.Findings[i]

@@ -131,7 +131,9 @@ func (s *Source) Look(ctx context.Context) (*Cluster, error) {
 		s.Close()
 		return nil, err
 	}
-	s.readVotes(ctx, c)
+	if s.votes != nil {
+		c.readVotes(func(id uint32) (votequorum.Info, error) { return s.votes.Info(ctx, id) })
+	}
 	c.Services = askServices(ctx)
 	c.readUpgrades()
 	c.assess()
@@ -209,7 +211,7 @@ func (c *Cluster) add(id uint32, name string) *Node {
 func (c *Cluster) nodelist(own *view.View) {
 	for key, value := range own.Keys {
 		if entry, ok := strings.CutSuffix(key, ".nodeid"); ok && strings.HasPrefix(key, "nodelist.node.") {
-			c.add(uint32(number(value)), own.Keys[entry+".name"])
+			c.add(uint32(number(value)), own.Keys[entry+".name"]).Site = own.Keys[entry+".site"]
 		}
 	}
 	for _, id := range own.Members {

@@ -18,6 +18,9 @@ type StopVerdict struct {
 	Notes   []string `json:"notes"`
 	// Risks are the reasons with the names by which corosyncctl accepts them.
 	Risks []Risk `json:"risks"`
+	// Sites are those that were asked for. Device is true if the quorum device is at one of them.
+	Sites  []string `json:"sites"`
+	Device bool     `json:"quorum_device"`
 }
 
 // Risk is a reason not to stop.
@@ -52,7 +55,7 @@ func (v *StopVerdict) note(format string, args ...any) {
 }
 
 func newVerdict(nodes []uint32) *StopVerdict {
-	return &StopVerdict{Nodes: nodes, OK: true, Reasons: []string{}, Notes: []string{}, Risks: []Risk{}}
+	return &StopVerdict{Nodes: list(nodes), OK: true, Sites: []string{}, Reasons: []string{}, Notes: []string{}, Risks: []Risk{}}
 }
 
 // staying returns the members other than the nodes.
@@ -60,14 +63,17 @@ func (c *Cluster) staying(nodes []uint32) []*Node {
 	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n *Node) bool { return !n.Member || slices.Contains(nodes, n.ID) })
 }
 
-// okToStop predicts whether the other members keep quorum and all replicated state if the nodes stop together.
-func (c *Cluster) okToStop(nodes []uint32) *StopVerdict {
-	v, stay := newVerdict(nodes), c.staying(nodes)
+// okToStop predicts whether the other members keep quorum and all replicated state if all of the set stops together.
+func (c *Cluster) okToStop(o failureSet) *StopVerdict {
+	v, stay := newVerdict(o.nodes), c.staying(o.nodes)
+	v.Device = o.device
 	switch {
 	case c.Still:
 		v.refuse(riskUnknown, ringStalled)
 	case !c.Quorate:
 		v.refuse(riskQuorum, "This partition has no quorum. Ask a node of the quorate partition, if there is one.")
+	case len(stay) == c.members() && o.device:
+		c.predictQuorum(v, stay)
 	case len(stay) == c.members():
 		v.note("It is not a member, so nothing depends on it.")
 	default:
@@ -113,45 +119,26 @@ func (c *Cluster) predictQuorum(v *StopVerdict, stay []*Node) {
 		v.refuse(riskQuorum, "The decision of the quorum provider %s cannot be predicted.", provider)
 		return
 	}
-	var votes, largest uint32
-	for _, n := range stay {
-		votes, largest = votes+n.Votes, max(largest, n.Votes)
-	}
-	device := c.Device != nil && !slices.ContainsFunc(stay, func(n *Node) bool { return n.Device != deviceVoting })
-	if device {
-		votes += c.Device.Votes
+	f := c.predict(stay, v.Device)
+	// A tie breaker may move to another node meanwhile, so only votes count as a reserve.
+	needed := func(n *Node) bool {
+		next := c.predict(c.staying(append(list(v.Nodes), n.ID)), v.Device)
+		return len(stay) == 1 || next.votes < next.needed
 	}
 	switch {
-	case votes >= c.Needed+largest:
-		v.note("%d of %d votes remain; %d are needed.", votes, c.Expected, c.Needed)
-	case votes >= c.Needed:
-		v.note("%d of %d votes remain; %d are needed. No further node may fail meanwhile.", votes, c.Expected, c.Needed)
-	case 2*votes == c.Expected && c.winsTie(stay):
+	case !f.quorate && f.noDevice != "":
+		v.refuse(riskQuorum, "Only %d of %d votes would remain, but %d are needed. The quorum device %s.", f.votes, c.Expected, f.needed, f.noDevice)
+	case !f.quorate:
+		v.refuse(riskQuorum, "Only %d of %d votes would remain, but %d are needed.", f.votes, c.Expected, f.needed)
+	case f.votes < f.needed && stay[0].masterWins:
+		v.note("Only %d of %d votes remain, but the quorum device has master_wins.", f.votes, c.Expected)
+	case f.votes < f.needed:
 		v.note("Half of the votes remain, with the node that breaks ties. No further node may fail meanwhile.")
-	case c.Device != nil && !device:
-		v.refuse(riskQuorum, "Only %d of %d votes would remain, but %d are needed. The quorum device is not voting.", votes, c.Expected, c.Needed)
+	case slices.ContainsFunc(stay, needed):
+		v.note("%d of %d votes remain; %d are needed. No further node may fail meanwhile.", f.votes, c.Expected, f.needed)
 	default:
-		v.refuse(riskQuorum, "Only %d of %d votes would remain, but %d are needed.", votes, c.Expected, c.Needed)
+		v.note("%d of %d votes remain; %d are needed.", f.votes, c.Expected, f.needed)
 	}
-}
-
-// winsTie applies auto_tie_breaker. With a list, the first node that is a member now decides.
-func (c *Cluster) winsTie(stay []*Node) bool {
-	var ids []string
-	switch c.key("runtime.votequorum.atb_type") {
-	case "1":
-		ids = []string{c.key("runtime.votequorum.lowest_node_id")}
-	case "2":
-		ids = []string{c.key("runtime.votequorum.highest_node_id")}
-	case "3":
-		ids = strings.Fields(c.key("quorum.auto_tie_breaker_node"))
-	}
-	for _, id := range ids {
-		if n := c.Node(uint32(number(id))); n != nil && n.Member {
-			return slices.Contains(stay, n)
-		}
-	}
-	return false
 }
 
 func (v *StopVerdict) text(w io.Writer, c *Cluster) {
@@ -159,7 +146,14 @@ func (v *StopVerdict) text(w io.Writer, c *Cluster) {
 	if !v.OK {
 		answer = "It is NOT safe to stop "
 	}
-	c.paragraph(w, "", answer+c.names(v.Nodes)+".")
+	what := c.names(v.Nodes)
+	if v.Device {
+		what = strings.TrimPrefix(what+" and "+c.Device.called(), " and ")
+	}
+	if len(v.Sites) > 0 {
+		what += " (site " + strings.Join(v.Sites, ", site ") + ")"
+	}
+	c.paragraph(w, "", answer+what+".")
 	for _, line := range slices.Concat(v.Reasons, v.Notes) {
 		c.paragraph(w, "    ", line)
 	}

@@ -18,7 +18,7 @@ func TestStopWaitsForPmxcfs(t *testing.T) {
 		c := assemble(cluster(1, "a", "b", "c"), 1, noon)
 		delete(c.Node(1).keys, "quorum.provider")
 		c.Groups = []Group{tc.group}
-		if v := c.okToStop([]uint32{1}); v.OK != tc.ok || !v.OK && !strings.Contains(v.Reasons[0], "not connected on b") {
+		if v := c.okToStop(failureSet{nodes: []uint32{1}}); v.OK != tc.ok || !v.OK && !strings.Contains(v.Reasons[0], "not connected on b") {
 			t.Errorf("%s: %+v", name, v)
 		}
 	}

@@ -26,7 +26,7 @@ func TestStopOfARelay(t *testing.T) {
 		delete(c.Node(1).keys, "quorum.provider")
 		c.Node(1).keys[relayPrefix+"2"], c.Node(4).keys[filecheck.KeyRequested] = "3", "0"
 		tc.change(c.Node(4))
-		if v := c.okToStop(tc.stop); v.OK != tc.ok || !v.OK && !strings.Contains(v.Reasons[0], "a has no direct link to b") {
+		if v := c.okToStop(failureSet{nodes: tc.stop}); v.OK != tc.ok || !v.OK && !strings.Contains(v.Reasons[0], "a has no direct link to b") {
 			t.Errorf("%s: %+v", name, v)
 		}
 	}

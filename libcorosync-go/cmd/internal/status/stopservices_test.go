@@ -48,7 +48,7 @@ func TestCopiesAndJobsKeepANode(t *testing.T) {
 		}
 		stat(c, "complete", "1", 1, 2, 3)
 		tc.spoil(c)
-		for _, v := range []*StopVerdict{c.okToStop([]uint32{1}), c.okToRemove([]uint32{1})} {
+		for _, v := range []*StopVerdict{c.okToStop(failureSet{nodes: []uint32{1}}), c.okToRemove([]uint32{1})} {
 			if !slices.Equal(riskKinds(v), tc.want) || v.OK != (tc.want == nil) {
 				t.Errorf("%s: %+v", name, v)
 			}

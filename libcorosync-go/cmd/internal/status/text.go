@@ -96,9 +96,15 @@ func (c *Cluster) nodesTable(w io.Writer) {
 	if c.width > 0 {
 		heads = heads[:len(heads)-1] // see clientsText
 	}
-	t := c.table(w, heads...)
+	withSite := func(cells []string, site string) []string {
+		if c.hasNodeSites() {
+			return slices.Concat(cells[:2], []string{site}, cells[2:])
+		}
+		return cells
+	}
+	t := c.table(w, withSite(heads, "SITE")...)
 	for _, n := range c.Nodes {
-		row(t, n.cells()[:len(heads)]...)
+		row(t, withSite(n.cells()[:len(heads)], cmp.Or(n.Site, "-"))...)
 	}
 	t.Flush()
 	fmt.Fprintln(w)

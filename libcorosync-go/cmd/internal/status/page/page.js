@@ -127,17 +127,32 @@ function drawRing(c) {
 function drawNodes(c) {
 	// A long table scrolls, so it starts with the missing nodes.
 	const nodes = c.nodes.length > 12 ? c.nodes.toSorted((a, b) => a.member - b.member) : c.nodes;
-	table("nodes", ["Node", "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Version", "Clients"], nodes.map(n => {
+	const sites = c.nodes.some(n => n.site), place = n => sites ? [make("td", { class: "long" }, n.site || "-")] : [];
+	table("nodes", ["Node", ...sites ? ["Site"] : [], "State", "Quorum", "Ring", "Token", "Sent/s", "Retransmits/s", "Version", "Clients"], nodes.map(n => {
 		const state = n.member ? marked("member", "good") : planned(n.left_cause) ? marked("stopped", "planned") : marked("missing", "bad");
-		if (!n.answers) return [nameOf(c, n.id), state, ...Array(7).fill("-")];
+		if (!n.answers) return [nameOf(c, n.id), ...place(n), state, ...Array(7).fill("-")];
 		const programs = {};
 		for (const p of n.clients) programs[p.program] = (programs[p.program] || 0) + 1;
 		const clients = Object.entries(programs).map(([name, count]) => count > 1 ? `${name} x${count}` : name).join(", ");
-		return [nameOf(c, n.id), state, marked(n.quorate ? "yes" : "no", n.quorate ? "good" : "bad"), n.ring, `${n.rotation_ms} ms`,
+		return [nameOf(c, n.id), ...place(n), state, marked(n.quorate ? "yes" : "no", n.quorate ? "good" : "bad"), n.ring, `${n.rotation_ms} ms`,
 			Math.round(n.sent_per_second), Math.round(n.sent_again_per_second), n.version || "-", make("td", { class: "long" }, clients || "none")];
 	}));
-	const d = c.quorum_device, states = Object.entries(Object.groupBy(c.nodes.filter(n => n.quorum_device), n => n.quorum_device));
-	fill("device", d && `Quorum device ${d.model} ${d.host}, ${d.votes} vote(s): ${states.map(([s, on]) => `${s} on ${memberList(c, on.map(n => n.id))}`).join("; ")}`);
+}
+
+function describeDevice(c, d) {
+	const name = `${d.witness ? "Witness" : `Quorum device ${d.model}`} ${d.host}${d.site ? `, site ${d.site}` : ""}`;
+	if (d.standby) return `${name}: no vote${c.nodes.length % 2 ? " with an odd number of nodes" : ""}`;
+	const states = Object.entries(Object.groupBy(c.nodes.filter(n => n.quorum_device), n => n.quorum_device));
+	return `${name}, ${d.votes} vote(s): ${states.map(([s, on]) => `${s} on ${memberList(c, on.map(n => n.id))}`).join("; ")}`;
+}
+
+function drawQuorum(c) {
+	fill("device", c.quorum_device && describeDevice(c, c.quorum_device));
+	for (const id of ["survives", "fails"]) {
+		const text = c.failure_tolerance?.[id];
+		at(id).hidden = !text;
+		fill(id, text ? `${text[0].toUpperCase()}${text.slice(1)}.` : null);
+	}
 }
 
 // map shows a link of a large cluster without words: a row for each node, a column for each other one.
@@ -263,7 +278,7 @@ async function look() {
 			document.body.classList.remove("stale");
 			drawState(cluster);
 		}
-		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawLinks, drawChanges, drawGroups, drawComponents, drawServices]) draw(cluster);
+		for (const draw of [drawRing, drawFindings, drawTimeline, drawNodes, drawQuorum, drawLinks, drawChanges, drawGroups, drawComponents, drawServices]) draw(cluster);
 		addSamples(history);
 		drawCharts(cluster);
 	}
