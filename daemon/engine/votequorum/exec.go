@@ -89,7 +89,8 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 }
 
 // deviceVotesFrom takes a node's idea of the device's votes: the highest one counts, but a partition without quorum
-// believes one that has it.
+// believes one that has it. A node without a device also accepts that there are none. Otherwise a member that had missed the
+// removal of the device would leave its votes expected for good.
 func (e *Engine) deviceVotesFrom(from totem.NodeID, votes uint32) {
 	sender := e.find(from)
 	if sender == nil {
@@ -97,7 +98,8 @@ func (e *Engine) deviceVotesFrom(from totem.NodeID, votes uint32) {
 		return
 	}
 	old := e.qdevice.votes
-	if e.quorate || !sender.has(ipcmsg.VotequorumNodeQuorate) {
+	removed := votes == 0 && !e.CRules && !e.api.DB().Has("quorum.device.model")
+	if !removed && (e.quorate || !sender.has(ipcmsg.VotequorumNodeQuorate)) {
 		votes = max(votes, old)
 	}
 	e.qdevice.votes = votes
