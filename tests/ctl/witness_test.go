@@ -51,6 +51,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.ctl(1, done, "witness status", "10.77.0.5:5403", "cloud", "valid until", "n1: voting", "n2: voting")
 	c.ctl(1, done, "config show", "site: east", "site: west", "tls: required")
 	c.agree(3, 2, 1, 2)
+	c.ctl(first, done, c.invite(2, "--witness")+" --if-needed", "No change")
 
 	c.ctl(3, done, c.invite(1), "no vote while the number of nodes is odd", `unchanged \(3 of 3 votes present, 2 needed`)
 	c.agree(3, 2, 1, 2, 3)
@@ -123,7 +124,6 @@ func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {
 	restore = c.hide(witness, "corosync-qdevice")
 	c.ctl(witness, refused, c.invite(other), "has a witness, but the package corosync-qdevice")
 	restore()
-	c.ctl(1, done, "config set quorum.auto_tie_breaker=0")
 	c.ctl(other, done, "witness remove")
 	c.ctl(other, done, "config set quorum.auto_tie_breaker=1 --force")
 	c.ctl(other, refused, "invite --witness", "auto_tie_breaker cannot be combined")
@@ -222,4 +222,38 @@ func TestDeviceOfAnotherTool(t *testing.T) {
 	c.ctl(1, done, "witness remove")
 	c.sh(2, done, noDevice+" && test -e "+nodeDatabase+".before.1")
 	c.ctl(witness, done, c.invite(1, "--witness"), "keeps its options")
+}
+
+// A node that was cut off announces the device's former votes when it returns.
+func TestCutNodeMissesTheEndOfTheVote(t *testing.T) {
+	const witness = 5
+	c := newWitnessMachines(t, 5, 4)
+	defer c.guard(1, 2)()
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.Partition([]int{1, 2, 4, witness}, []int{3})
+	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *3'")
+	c.ctl(1, done, "remove n4", "no vote while")
+	c.ctl(3, done, "disable") // so that it catches up only in the ring
+	c.Heal()
+	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *3'")
+	c.ctl(3, done, "enable")
+	c.agree(3, 2, 1, 2, 3)
+	c.eventually(3, noDevice)
+	c.stop(3)
+	c.agree(3, 2, 1, 2)
+}
+
+func TestNodeJoinsWhileTheWitnessIsDown(t *testing.T) {
+	const witness = 4
+	c := newWitnessMachines(t, 4, 2)
+	defer c.guard(1, 2)()
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.Node(witness).PowerOff()
+	c.eventually(1, "corosyncctl witness status | grep -c ': no vote' | grep -x 2")
+	c.Node(3).Filter("ip saddr 10.77.0.2")
+	c.ctl(3, refused, c.invite(1), "undone")
+	c.awaitConf(2, "model: net", true)
+	c.Node(3).Filter()
+	c.ctl(3, done, c.invite(1), "Warning: cannot reach TCP port 5403")
+	c.agree(3, 2, 1, 2, 3)
 }

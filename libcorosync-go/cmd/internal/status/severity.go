@@ -31,6 +31,7 @@ var severities = map[string]string{
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
 	"unsafe-quorum": severityWarning, "quorum-policy": severityWarning, "repeated-stalls": severityWarning, "restart-pending": severityWarning,
 	"service-quota": severityWarning, "service-disk-low": severityWarning,
+	"certificate-expires": severityWarning, "witness-incomplete": severityWarning, "witness-timeouts": severityWarning,
 
 	"one-link": severityInfo, "node-silent": severityInfo, "silence-inactive": severityInfo,
 }

@@ -22,7 +22,7 @@ const systemctlTimeout = 30 * time.Second
 func (s *server) configSync(witness *witnessKeeper) *node.ConfigSync {
 	c := &node.ConfigSync{
 		Disk: storage.OS{}, CheckStart: checkStart, Hazards: hazards(s.cfg.System.StateDir), Kept: s.nodeState().Destinations,
-		FencingGap: health.FencingGap, CheckService: servicefile.Own().Check, Witness: witness.run,
+		FencingGap: health.FencingGap, CheckService: servicefile.Own().Check, Witness: witness.serve,
 	}
 	if os.Getenv("NOTIFY_SOCKET") != "" && os.Getenv("INVOCATION_ID") != "" {
 		c.Stop = s.stopUnit

@@ -45,7 +45,19 @@ type deviceState struct {
 	certificate                         int64 // the time of its last change
 }
 
-// run implements node.ConfigSync.Witness.
+// unknownState differs from every real one.
+var unknownState = deviceState{certificate: -1}
+
+// serve implements node.ConfigSync.Witness.
+func (w *witnessKeeper) serve(task api.WitnessTask, done func(api.WitnessReport)) {
+	w.run(task, func(report api.WitnessReport) {
+		if done(report); task.Action == api.WitnessInstall {
+			w.seen = new(config.Config) // as after a change of the file
+			w.follow(w.config)
+		}
+	})
+}
+
 func (w *witnessKeeper) run(task api.WitnessTask, done func(api.WitnessReport)) {
 	if w.config.Path != config.DefaultPath { // it may be one of several daemons on the host
 		done(api.WitnessReport{Error: "a witness needs a daemon that reads " + config.DefaultPath})
@@ -85,6 +97,9 @@ func (w *witnessKeeper) follow(cfg *config.Config) {
 	if state.model+state.witness == "" && w.seen != nil && w.followed == (deviceState{}) && w.report.Error == "" {
 		return
 	}
+	if cfg != w.seen && w.report.Error != "" { // the change may be the repair
+		w.report.Error, w.followed = "", unknownState
+	}
 	w.seen, w.lookAt, w.looking = cfg, now.Add(certificateInterval), true
 	w.offload(func() { state.readCertificate() }, func() {
 		if state == w.followed && (w.report.Error == "" || now < w.retryAt) {
@@ -111,7 +126,7 @@ func (w *witnessKeeper) conclude(report api.WitnessReport) {
 	}
 	w.report, w.retryAt, w.looking = report, w.loop.Now().Add(witnessRetry), false
 	if w.config != w.seen { // the file changed during the task, which may have read either version
-		w.followed = deviceState{witness: "unknown"}
+		w.followed = unknownState
 		w.follow(w.config)
 	}
 }

@@ -168,6 +168,9 @@ func (a *admission) add(ctx context.Context) error {
 	if a.plan = whole.Plan; err == nil && a.plan != nil { // the dry run cannot count on the new member's vote
 		err = a.weigh(without(a.plan.Risks, append([]api.Kind{api.RiskQuorum, api.RiskOverlap}, inherentRisks...)...)...)
 	}
+	if err == nil {
+		err = a.suspendSilentWitness(context.WithoutCancel(ctx))
+	}
 	if err == nil { // undo must know the outcome, so a signal does not interrupt the transaction
 		_, err = a.step(context.WithoutCancel(ctx), "begin to add "+wanted.Name, adding)
 	}
@@ -255,6 +258,8 @@ func (a *admission) undo(ctx context.Context, cause error) {
 	}
 	if err := a.withdraw(ctx); err != nil {
 		a.note("Warning: %s may still be listed; repeat the join, or run 'corosyncctl remove %d' on a member: %v", a.entry.Name, a.entry.ID, err)
+	} else {
+		a.refitWitness(ctx)
 	}
 }
 

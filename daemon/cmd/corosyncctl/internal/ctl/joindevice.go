@@ -7,26 +7,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
-	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
-
-// checkStartOptions refuses the options that exclude a device. The daemons keep them until they restart.
-func checkStartOptions(ctx context.Context, text []byte) error {
-	client, err := votequorum.Dial(ctx, votequorum.Options{})
-	if err != nil {
-		return explain(ctx, err)
-	}
-	defer func() { _ = client.Close() }()
-	info, _ := client.Info(ctx, 0) // the members' own validation covers the file
-	for key, flag := range map[string]uint32{
-		tieBreakerKey: votequorum.AutoTieBreaker, "quorum.last_man_standing": votequorum.LastManStanding, "quorum.allow_downscale": votequorum.AllowDownscale,
-	} {
-		if number(text, key) != 0 || info.Flags&flag != 0 {
-			return fail(api.Refused, "%s cannot be combined with a witness; unset it, and then restart corosync on each node", key)
-		}
-	}
-	return nil
-}
 
 // certificateForNode returns what a joining node needs for the cluster's quorum device, or nil.
 func (a *admission) certificateForNode(ctx context.Context, text []byte) (*api.Certificate, error) {

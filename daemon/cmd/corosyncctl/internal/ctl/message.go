@@ -61,7 +61,7 @@ type message struct {
 }
 
 type witnessMessage struct {
-	witness // host, signed and serving
+	witness // cluster: the present one, if it works; host, signed and serving: the new one
 
 	Cluster string `json:"cluster,omitempty"` // cluster
 	UUID    string `json:"uuid,omitempty"`    // cluster, if it has one yet, and request

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
+	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
 
 // maxClusterName is the limit of a certificate's common name.
@@ -53,6 +54,24 @@ func witnessObstacle(state *api.State) error {
 		return fail(api.Refused, "%s: down, but each node must get the certificate; start it, or remove it", strings.Join(absent, ", "))
 	}
 	return checkClusterName(value(text, clusterNameKey))
+}
+
+// checkStartOptions refuses the options that exclude a device. The daemons keep them until they restart.
+func checkStartOptions(ctx context.Context, text []byte) error {
+	client, err := votequorum.Dial(ctx, votequorum.Options{})
+	if err != nil {
+		return explain(ctx, err)
+	}
+	defer func() { _ = client.Close() }()
+	info, _ := client.Info(ctx, 0) // the members' own validation covers the file
+	for key, flag := range map[string]uint32{
+		tieBreakerKey: votequorum.AutoTieBreaker, "quorum.last_man_standing": votequorum.LastManStanding, "quorum.allow_downscale": votequorum.AllowDownscale,
+	} {
+		if number(text, key) != 0 || info.Flags&flag != 0 {
+			return fail(api.Refused, "%s cannot be combined with a witness; unset it, and then restart corosync on each node", key)
+		}
+	}
+	return nil
 }
 
 // checkWitnessHost asks all members whether they can use a witness, and returns the plan. Without a host, no port is tested.
@@ -145,8 +164,20 @@ func (a *admission) offerToWitness(ctx context.Context) (*witnessMessage, error)
 	for _, n := range nodesOf(state.Text) {
 		offer.Members = append(offer.Members, slices.DeleteFunc(n.Links[:], func(addr string) bool { return addr == "" })...)
 	}
+	if witnessWorks(ctx, state) {
+		offer.witness = witnessOf(state.Text)
+	}
 	a.send(message{Step: stepCluster, Witness: offer})
 	return offer, nil
+}
+
+// witnessWorks reports whether all nodes have the vote that the present witness should give them.
+func witnessWorks(ctx context.Context, state *api.State) bool {
+	fitted, _ := fitWitness(state.Text) // the running file is valid
+	installed, _ := qdevice.Inspect(ctx)
+	nodes, _, err := deviceStates(ctx, state)
+	w := witnessOf(state.Text)
+	return err == nil && w.Managed && installed.ID == w.ID && slices.Equal(fitted, state.Text) && (!w.Voting || lackingVote(nodes) == "")
 }
 
 // certify has the witness start its server and sign a new key. It completes w.

@@ -17,6 +17,8 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 )
 
+var errAlreadyWitness = errors.New("the host is already the witness")
+
 // candidate is the witness's side of a join.
 type candidate struct {
 	*session
@@ -53,6 +55,9 @@ func (s *session) joinAsWitness(ctx context.Context, token invite.Token) error {
 	switch err = c.run(ctx); {
 	case errors.Is(err, errPeerLost):
 		return fmt.Errorf("%w\nsee 'corosyncctl witness status' on a member; the two commands can be repeated", err)
+	case errors.Is(err, errAlreadyWitness):
+		c.abort(err)
+		return s.unchanged("this host is already the witness of the cluster. The invitation remains open.")
 	case err != nil && !c.aborted:
 		c.abort(err)
 	}
@@ -116,6 +121,9 @@ func (c *candidate) negotiate(ctx context.Context) (offer, request *witnessMessa
 	}
 	if err != nil {
 		return nil, nil, err
+	}
+	if c.ifNeeded && c.server.Running() && offer.Host == address && offer.Port == c.server.Port() && offer.Site == cmp.Or(c.site, offer.Site) {
+		return nil, nil, errAlreadyWitness
 	}
 	stop, err := c.server.Listen(ctx)
 	if err != nil {

@@ -110,3 +110,15 @@ func TestTokenText(t *testing.T) {
 		}
 	}
 }
+
+// Release 0.4.0 accepts only version 1, so it cannot take the invitation for that of a node.
+func TestTokenForAWitness(t *testing.T) {
+	token := listen(t, time.Hour).Token
+	if token.ForWitness() {
+		t.Error("a new token is for a witness")
+	}
+	token.MarkForWitness()
+	if parsed, err := ParseToken(token.Encode()); err != nil || !parsed.ForWitness() || parsed.head.Version == 1 {
+		t.Errorf("got %+v, %v", parsed.head, err)
+	}
+}

@@ -12,8 +12,12 @@ import (
 	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
 )
 
-// helperTimeout bounds the start and the exit of a Helper.
-const helperTimeout = 15 * time.Second
+const (
+	// helperTimeout bounds the start and the exit of a Helper.
+	helperTimeout = 15 * time.Second
+	// lockTimeout is the time in which it takes its lock after it has detached itself.
+	lockTimeout = 2 * time.Second
+)
 
 // Helper is a daemon of another package that has a lock file in /run, and detaches itself unless systemd runs it.
 type Helper struct {
@@ -62,11 +66,15 @@ func (h Helper) Start(ctx context.Context, args ...string) error {
 	if !h.Running() {
 		err = h.launch(ctx, args)
 	}
-	if err == nil && !Await(ctx, helperTimeout, func() bool { _, err = h.Ask(ctx, "-s"); return err == nil }) {
-		err = fmt.Errorf("its log has the cause: %w", err)
+	if err == nil {
+		locked := time.Now().Add(lockTimeout)
+		Await(ctx, helperTimeout, func() bool {
+			_, err = h.Ask(ctx, "-s")
+			return err == nil || !h.Running() && time.Now().After(locked)
+		})
 	}
 	if err != nil {
-		return fmt.Errorf("%s does not start: %w", h.Name, err)
+		return fmt.Errorf("%s does not start; its log has the cause: %w", h.Name, err)
 	}
 	return nil
 }

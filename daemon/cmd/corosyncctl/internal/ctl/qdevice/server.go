@@ -62,6 +62,9 @@ func (s *Server) query(ctx context.Context) (err error) {
 	return err
 }
 
+// Running reports whether the server runs.
+func (s *Server) Running() bool { return s.status != "" }
+
 // Port returns the TCP port of the server. That of a stopped one is assumed to be the default.
 func (s *Server) Port() string {
 	address := field(s.status, "QNetd address")
@@ -70,7 +73,7 @@ func (s *Server) Port() string {
 
 // Listen stands in for a stopped server, so that the nodes can test the port before anything changes.
 func (s *Server) Listen(ctx context.Context) (stop func(), err error) {
-	if s.status != "" {
+	if s.Running() {
 		return func() {}, nil
 	}
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", ":"+DefaultPort)
@@ -98,7 +101,7 @@ type Usage struct {
 func (s *Server) Usage(ctx context.Context, cluster string) (u Usage, err error) {
 	uuid, _ := os.ReadFile(ownerFile(cluster)) // it may be absent
 	u.UUID = strings.TrimSpace(string(uuid))
-	if s.status != "" {
+	if s.Running() {
 		var list string
 		list, err = s.daemon.Ask(ctx, "-l", "-c", cluster)
 		u.Connected = strings.Contains(list, "Node ID")
@@ -117,7 +120,7 @@ func (s *Server) Start(ctx context.Context) (warning string, err error) {
 	}
 	// A restart would take the vote from clusters that may depend on it, and they may not use TLS. Without a unit, it would
 	// also lose the options.
-	if s.status != "" && !fresh && (field(s.status, "Connected clusters") != "0" || !s.daemon.Active()) {
+	if s.Running() && !fresh && (field(s.status, "Connected clusters") != "0" || !s.daemon.Active()) {
 		if field(s.status, "TLS") != requiresTLS || s.daemon.Systemd && !nodestate.Exists(s.daemon.DropIn()) {
 			warning = "the running corosync-qnetd keeps its options. While all its clusters have all their nodes, restart it with: " + serverOptions
 		}
@@ -127,7 +130,7 @@ func (s *Server) Start(ctx context.Context) (warning string, err error) {
 		return "", err
 	}
 	if err := s.daemon.Start(ctx, strings.Fields(serverOptions)...); err != nil {
-		if s.daemon.Override(ctx, "") == nil && s.status != "" {
+		if s.daemon.Override(ctx, "") == nil && s.Running() {
 			_ = s.daemon.Start(ctx) // as it was found
 		}
 		return "", err
