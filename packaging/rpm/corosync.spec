@@ -21,6 +21,7 @@ URL:      https://github.com/corosync-go/corosync
 Requires: libcfg.so.7()(64bit) libcmap.so.4()(64bit) libcorosync_common.so.4()(64bit)
 Requires: libcpg.so.4()(64bit) libquorum.so.5()(64bit) libvotequorum.so.8()(64bit)
 Recommends: logrotate
+Suggests: corosync-qdevice
 # Until 0.4.0, /usr/sbin/corosync-plugin was in that package.
 Conflicts: corosync-plugin < %{version}
 

@@ -42,6 +42,7 @@ var kinds = map[string]struct{ packages, commands string }{
 	"upgrade":     {commands: fetchUpgrade},
 	"autopkgtest": {"autopkgtest dpkg-dev", fetchTests},
 	"managers":    {commands: fetchManagers},
+	"witness":     {commands: fetchWitness},
 	"bare":        {commands: prepareBare},
 	"manual":      {"openssh-client openssh-server", prepareManual},
 }
