@@ -35,11 +35,12 @@ const (
 )
 
 // TestAdministrator lets a seeded administrator run corosyncctl on real nodes, beside power cuts, partitions, full disks, and
-// reused and restored machines. It accepts no risk but two_node, and follows the runbooks. No acknowledged write may be lost, no two
+// reused and restored machines and witnesses. It accepts no risk but two_node, and follows the runbooks. No acknowledged write may be lost, no two
 // owners of a lock may coexist, nor two quorums without two_node, and every node must be able to start again.
 //
 // OPERATIONS is their number in each seed. RELEASE=commit runs the programs of an earlier release.
 func TestAdministrator(t *testing.T) {
+	netns.Need(t, "corosync-qdevice", "corosync-qnetd", "certutil")
 	t.Parallel()
 	operations, err := strconv.Atoi(cmp.Or(os.Getenv("OPERATIONS"), "25"))
 	harness.Must(t, err)
@@ -70,7 +71,7 @@ type admin struct {
 }
 
 func newAdmin(t *testing.T, number uint64) *admin {
-	a := &admin{cluster: newMachines(t, netns.Options{Nodes: machines, Links: 2}), rnd: rand.New(rand.NewPCG(number, 70)), counts: map[string]int{}}
+	a := &admin{cluster: newMachines(t, netns.Options{Nodes: machines + witnesses, Links: 2}), rnd: rand.New(rand.NewPCG(number, 70)), counts: map[string]int{}}
 	dir := t.TempDir()
 	for _, pkg := range lifePrograms {
 		if commit := os.Getenv("RELEASE"); commit != "" {
@@ -111,6 +112,7 @@ func (a *admin) found() {
 	for id := 2; id <= leastNodes+a.rnd.IntN(3); id++ {
 		a.ctl(id, done, a.invite(1))
 	}
+	a.addWitness(1)
 }
 
 // boot starts the clients of a machine, and its daemon if it has a configuration.
@@ -212,6 +214,7 @@ func (a *admin) join(id, via int) bool {
 func (a *admin) repair() {
 	a.Heal()
 	a.split = false
+	a.bootWitnesses()
 	for id := 1; id <= machines; id++ {
 		a.Node(id).Exec("rm", "-f", filler)
 	}
@@ -305,6 +308,7 @@ func (a *admin) check() {
 		return err
 	})
 	a.judge(acknowledged, strings.Fields(stored), spans)
+	a.checkWitness()
 }
 
 // restartAll shows that each node can start with the files that the transactions have left.

@@ -48,6 +48,9 @@ var operations = []operation{
 	}},
 	{"join", 8, (*admin).add},
 	{"remove", 7, (*admin).remove},
+	{"witness", 8, (*admin).addWitness},
+	{"witness remove", 3, (*admin).removeWitness},
+	{"witness fault", 3, (*admin).toggleWitness},
 	{"reuse", 4, (*admin).reuse},
 	{"snapshot", 2, func(a *admin, via int) bool {
 		a.powerOff(via)
@@ -114,7 +117,7 @@ func (a *admin) fault() {
 
 func (a *admin) partition() {
 	var groups [2][]int
-	for id := 1; id <= machines; id++ {
+	for id := 1; id <= machines+witnesses; id++ {
 		side := a.rnd.IntN(3) / 2
 		groups[side] = append(groups[side], id)
 	}
