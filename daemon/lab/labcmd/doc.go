@@ -16,6 +16,7 @@
 //   - place.go: the directory
 //   - client.go, keeper.go: the two ends of the socket
 //   - lab.go, pacemaker.go, observer.go: the nodes
+//   - witness.go: the host with corosync-qnetd
 //   - fault.go, network.go, shaping.go: what is wrong between them
 //   - scene.go, settle.go: when a cluster has settled, and how that is said
 //   - enter.go: what runs in the user's terminal

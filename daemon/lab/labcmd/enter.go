@@ -12,9 +12,9 @@ import (
 
 // enter returns the command that enters a node from the keeper's namespaces.
 func (l *lab) enter(r request) (answer, error) {
-	n := l.nodes[r.Nodes[0]-1]
+	n := l.host(r.Nodes[0])
 	if l.isOff(n) {
-		return answer{}, fmt.Errorf("node %d is powered off; use `start`", n.ID)
+		return answer{}, fmt.Errorf("%s is powered off; use `start`", hostName(n.id()))
 	}
 	argv := r.Argv
 	if r.Command == "shell" {

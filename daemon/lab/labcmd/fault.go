@@ -22,9 +22,9 @@ func where(f fault.Fault) string {
 func describe(f fault.Fault) string {
 	switch f.Kind {
 	case fault.Cut:
-		return fmt.Sprintf("node %d receives no traffic from node %d%s", f.Peer, f.Node, where(f))
+		return fmt.Sprintf("%s receives no traffic from %s%s", hostName(f.Peer), hostName(f.Node), where(f))
 	case fault.Disconnect:
-		return fmt.Sprintf("node %d is disconnected%s", f.Node, where(f))
+		return fmt.Sprintf("%s is disconnected%s", hostName(f.Node), where(f))
 	case fault.Partition:
 		return "network partition: " + lists(f.Groups)
 	}
@@ -98,6 +98,8 @@ func (w network) lines() []string {
 			}
 			out = append(out, fmt.Sprintf("%g%% inbound packet loss%s on nodes: %s", f.Percent, where(f), list(ids)))
 		case inboundLoss(f) || back >= 0 && back < i: // stands there already
+		case back >= 0 && max(f.Node, f.Peer) == witnessID:
+			out = append(out, fmt.Sprintf("traffic between node %d and the witness is blocked%s", min(f.Node, f.Peer), where(f)))
 		case back >= 0:
 			out = append(out, fmt.Sprintf("traffic between nodes %d and %d is blocked%s", f.Node, f.Peer, where(f)))
 		default:
@@ -108,4 +110,6 @@ func (w network) lines() []string {
 }
 
 // list writes node ids: "1 2 5".
-func list(ids []int) string { return strings.Trim(fmt.Sprint(ids), "[]") }
+func list(ids []int) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), fmt.Sprint(witnessID), witnessName)
+}

@@ -22,10 +22,10 @@ func (l *lab) setUpFencing(c *cluster.Cluster) error {
 	}
 	// The lab's Pacemaker has no devices. The delay allows for a busy host.
 	conf := fmt.Sprintf("action: off\npacemaker: no\ndelay: %dms\n", 2000+2*c.Opt.TokenMS)
-	for _, n := range c.Nodes {
+	for _, n := range c.Nodes[:c.Opt.Listed] {
 		conf += fmt.Sprintf("\ndevice {\n\tnode: %s\n\tagent: %s\n\ttimeout: 10s\n}\n", n.Name, cluster.AgentPath)
 	}
-	for _, n := range c.Nodes {
+	for _, n := range c.Nodes[:c.Opt.Listed] {
 		if _, err := n.InstallFenceAgent(self, l.switchPower); err != nil {
 			return err
 		}

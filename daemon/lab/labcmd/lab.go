@@ -31,6 +31,8 @@ type lab struct {
 	began   time.Time
 	network network
 	applied map[int]string // what the filter of a node is
+	witness *node          // nil without --witness
+	qnetd   []string       // its command, once it has been added
 
 	mu    sync.Mutex
 	nodes []*node
@@ -83,8 +85,9 @@ const (
 )
 
 var (
-	errUp      = errors.New("the cluster is already up")
-	errLeaving = errors.New("the cluster is shutting down")
+	errUp        = errors.New("the cluster is already up")
+	errNoWitness = errors.New("the cluster has no witness; create one with `up --witness`")
+	errLeaving   = errors.New("the cluster is shutting down")
 )
 
 func newLab(p place, end func()) *lab {
@@ -106,7 +109,11 @@ func (l *lab) do(r request, say printf) (answer, error) {
 		return answer{}, errors.New("the cluster is not up yet")
 	}
 	for _, id := range slices.Concat(r.Nodes, slices.Concat(r.Parts...)) {
-		if id < 1 || id > len(l.nodes) {
+		if id == witnessID {
+			if l.witness == nil {
+				return answer{}, errNoWitness
+			}
+		} else if id < 1 || id > len(l.nodes) {
 			return answer{}, fmt.Errorf("unknown node %d: valid nodes are 1 to %d", id, len(l.nodes))
 		}
 	}
@@ -149,16 +156,21 @@ func (l *lab) up(r request, say printf) error {
 		}
 	}
 	daemons, err := l.find(r.Up)
+	if err == nil && r.Up.Witness {
+		err = l.findWitnessPackages()
+	}
 	if err != nil {
 		return err
 	}
-	opt := cluster.Options{Nodes: r.Up.Nodes, Links: r.Up.Links, Transport: r.Up.Transport, TokenMS: r.Up.TokenMS, Dir: l.place.dir}
+	opt := cluster.Options{Nodes: r.Up.hosts(), Listed: r.Up.Nodes, Links: r.Up.Links, Transport: r.Up.Transport, TokenMS: r.Up.TokenMS, Dir: l.place.dir}
 	with := ""
 	if opt.Transport == cluster.Knet {
 		opt.Totem = []cluster.KV{{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}}
 		with = ", encrypted"
 	}
-	if opt.Nodes == 2 {
+	if r.Up.Witness {
+		with += ", with a witness"
+	} else if opt.Nodes == 2 {
 		opt.Quorum = []cluster.KV{{Key: "two_node", Value: "1"}} // as everybody has it: one node alone would have no quorum
 	}
 	if r.Up.Fencing {
@@ -168,6 +180,10 @@ func (l *lab) up(r request, say printf) error {
 	if err == nil && r.Up.Fencing {
 		err = l.setUpFencing(c)
 	}
+	var witness *node
+	if err == nil && r.Up.Witness {
+		witness, err = prepareWitness(c)
+	}
 	if err != nil {
 		return err
 	}
@@ -175,17 +191,17 @@ func (l *lab) up(r request, say printf) error {
 	if _, err := rand.Read(key); err != nil {
 		return err
 	}
-	nodes := make([]*node, len(c.Nodes))
-	for i, n := range c.Nodes {
+	nodes := make([]*node, opt.Listed)
+	for i, n := range c.Nodes[:opt.Listed] {
 		if err := os.WriteFile(filepath.Join(n.Dir(), "etc", "authkey"), key, 0o400); err != nil {
 			return err
 		}
 		nodes[i] = &node{Node: n, Daemon: daemons[i], state: stopped, cables: slices.Repeat([]bool{true}, opt.Links)}
 	}
 	l.mu.Lock()
-	l.Cluster, l.plan, l.began, l.nodes = c, r.Up, began, nodes
+	l.Cluster, l.plan, l.began, l.nodes, l.witness = c, r.Up, began, nodes, witness
 	l.mu.Unlock()
-	say("%s, %s, %s each%s", plural(opt.Nodes, "node"), opt.Transport, plural(opt.Links, "link"), with)
+	say("%s, %s, %s each%s", plural(opt.Listed, "node"), opt.Transport, plural(opt.Links, "link"), with)
 	w, err := r.Up.network()
 	if err == nil && len(w) > 0 {
 		err = l.force(w, say)
@@ -251,18 +267,27 @@ func (l *lab) pick(ids []int, in ...state) ([]*node, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var out []*node
-	for _, n := range l.nodes {
+	for _, n := range l.hosts() {
 		switch ok := slices.Contains(in, n.state); {
-		case ok && (len(ids) == 0 || slices.Contains(ids, n.ID)):
+		case ok && (len(ids) == 0 || slices.Contains(ids, n.id())):
 			out = append(out, n)
-		case !ok && slices.Contains(ids, n.ID):
-			return nil, fmt.Errorf("node %d is %s, not %s", n.ID, n.state, either(in))
+		case !ok && slices.Contains(ids, n.id()):
+			return nil, fmt.Errorf("%s is %s, not %s", hostName(n.id()), n.state, either(in))
 		}
 	}
 	if len(out) == 0 {
 		return nil, fmt.Errorf("no node is %s", either(in))
 	}
 	return out, nil
+}
+
+// runningNodes leaves out the witness.
+func (l *lab) runningNodes() ([]*node, error) {
+	nodes, _ := l.pick(nil, running)
+	if nodes = slices.DeleteFunc(nodes, (*node).isWitness); len(nodes) == 0 {
+		return nil, errors.New("no node is running")
+	}
+	return nodes, nil
 }
 
 // either writes states: "stopped or dead or off".
@@ -282,7 +307,7 @@ func (l *lab) set(n *node, s state) {
 // Each of the commands below does its part and then says what the cluster made of it.
 
 func (l *lab) start(r request, say printf) error {
-	for _, n := range l.nodes {
+	for _, n := range l.hosts() {
 		if n.state == running && !n.alive() { // its observer learns that a moment later
 			l.set(n, dead)
 		}
@@ -290,6 +315,10 @@ func (l *lab) start(r request, say printf) error {
 	nodes, err := l.pick(r.Nodes, stopped, dead, off)
 	if err != nil {
 		return err
+	}
+	adding := l.witness != nil && l.qnetd == nil // needs the ring
+	if adding {
+		nodes = slices.DeleteFunc(nodes, (*node).isWitness)
 	}
 	before := l.scene()
 	began := time.Now()
@@ -311,7 +340,10 @@ func (l *lab) start(r request, say printf) error {
 		return err
 	}
 	say("%s daemon %s", who(nodes), running)
-	if err := l.settle(before, began, say); err != nil || !l.plan.Pacemaker {
+	if err = l.settle(before, began, say); err == nil && adding {
+		err = l.addWitness(say)
+	}
+	if err != nil || !l.plan.Pacemaker {
 		return err
 	}
 	return l.startPacemaker(say)
@@ -321,13 +353,16 @@ func (l *lab) start(r request, say printf) error {
 func who(nodes []*node) string {
 	ids := make([]int, len(nodes))
 	for i, n := range nodes {
-		ids[i] = n.ID
+		ids[i] = n.id()
 	}
 	return are(ids) + ":"
 }
 
 // startDaemon starts it in the background, as systemd and people do, so that a later one can take its place.
 func (l *lab) startDaemon(n *node) error {
+	if n.isWitness() {
+		return l.startWitness()
+	}
 	if !n.alive() { // else somebody did it in a shell there
 		// On a busy machine the daemon in the background may still have our pipe when its parent has ended well.
 		if out, err := n.TryTimeout(startPatience, "", n.Daemon.Path); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
@@ -430,8 +465,8 @@ func (l *lab) signal(ids []int, from, to state, command string, say printf) erro
 	before, began := l.scene(), time.Now()
 	for _, n := range nodes {
 		l.set(n, to)
-		if out, err := n.TryTimeout(stopPatience, "", "sh", "-c", "pid=$(cat /run/corosync.pid) || exit; "+command); err != nil {
-			return fmt.Errorf("node %d: %w %s", n.ID, err, out)
+		if out, err := n.TryTimeout(stopPatience, "", "sh", "-c", "pid=$(cat "+n.pidFile()+") || exit; "+command); err != nil {
+			return fmt.Errorf("%s: %w %s", hostName(n.id()), err, out)
 		}
 	}
 	say("%s daemon %s", who(nodes), to)
@@ -488,12 +523,12 @@ func (l *lab) eventually(timeout time.Duration, f func() error) error {
 }
 
 func (n *node) alive() bool {
-	_, err := n.Try("sh", "-c", "kill -0 $(cat /run/corosync.pid)")
+	_, err := n.Try("sh", "-c", "kill -0 $(cat "+n.pidFile()+")")
 	return err == nil
 }
 
 func (n *node) pid() string {
-	out, err := n.Try("cat", "/run/corosync.pid")
+	out, err := n.Try("cat", n.pidFile())
 	if err != nil {
 		return "none"
 	}

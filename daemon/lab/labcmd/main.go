@@ -31,6 +31,7 @@ Cluster commands:
       --mix LIST          implementations to alternate between, such as go,c (default go)
       --pacemaker         also run Pacemaker
       --fencing           run the fencing service, with an agent that powers off nodes
+      --witness           add a host with corosync-qnetd, which commands call "witness"
       --delay TIME        start with a delay: 1ms, 20ms@3 or 5ms@1,2/3,4; repeatable
       --loss PERCENT      start with packet loss: 1%, 1%@3 or 1%@1,2/3,4; repeatable
   status                  show each node's view of the cluster, and the active faults
@@ -91,6 +92,7 @@ type plan struct {
 	Mix       []string `json:"mix"`
 	Pacemaker bool     `json:"pacemaker"`
 	Fencing   bool     `json:"fencing,omitempty"`
+	Witness   bool     `json:"witness,omitempty"`
 
 	Shaping []request `json:"shaping,omitempty"` // delay and loss commands that precede the start
 }
@@ -179,6 +181,7 @@ func parse(args []string) (name string, r request, err error) {
 		f.StringVar(&mix, "mix", mix, "")
 		f.BoolVar(&r.Up.Pacemaker, "pacemaker", false, "")
 		f.BoolVar(&r.Up.Fencing, "fencing", false, "")
+		f.BoolVar(&r.Up.Witness, "witness", false, "")
 		f.Func("delay", "", r.Up.shapingOption("delay"))
 		f.Func("loss", "", r.Up.shapingOption("loss"))
 	case "delay", "loss":
@@ -257,11 +260,13 @@ func numbers(words []string) ([]int, error) {
 	var out []int
 	for _, w := range words {
 		n, err := strconv.Atoi(strings.TrimPrefix(w, "n"))
-		if err != nil || n < 1 {
+		if w == witnessName {
+			n = witnessID
+		} else if err != nil || n < 1 {
 			return nil, fmt.Errorf("invalid node %q: want a number such as 1, 2 or 3", w)
 		}
 		if slices.Contains(out, n) {
-			return nil, fmt.Errorf("node %d is listed twice", n)
+			return nil, fmt.Errorf("%s is listed twice", hostName(n))
 		}
 		out = append(out, n)
 	}
@@ -287,6 +292,10 @@ func (r *request) check() error {
 	case "kill", "stop", "pause":
 		if n == 0 {
 			return fmt.Errorf("%s: missing node", c)
+		}
+	case "replace", "logs":
+		if slices.Contains(r.Nodes, witnessID) {
+			return fmt.Errorf("%s applies to corosync, which the witness does not run", c)
 		}
 	case "cut":
 		if n != 2 && (n != 1 || r.OneWay) {
@@ -326,6 +335,9 @@ func (p *plan) check() error {
 		if m != "go" && m != "c" {
 			return fmt.Errorf("up: unknown implementation %q; --mix accepts: go c", m)
 		}
+	}
+	if err := p.checkWitness(); err != nil {
+		return err
 	}
 	_, err := p.network()
 	return err

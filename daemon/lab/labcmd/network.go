@@ -33,13 +33,13 @@ func (l *lab) cut(r request, say printf) error {
 func (l *lab) partition(r request, say printf) error {
 	parts, named := r.Parts, slices.Concat(r.Parts...)
 	var rest []int
-	for _, n := range l.nodes {
-		switch len(slices.DeleteFunc(slices.Clone(named), func(id int) bool { return id != n.ID })) {
+	for _, n := range l.hosts() {
+		switch len(slices.DeleteFunc(slices.Clone(named), func(id int) bool { return id != n.id() })) {
 		case 0:
-			rest = append(rest, n.ID)
+			rest = append(rest, n.id())
 		case 1:
 		default:
-			return fmt.Errorf("node %d is listed in two partitions", n.ID)
+			return fmt.Errorf("%s is listed in two partitions", hostName(n.id()))
 		}
 	}
 	if rest != nil {
@@ -120,6 +120,9 @@ func (l *lab) force(w network, say printf) error {
 // apply does what is not done yet for the network to be as the list of faults says.
 func (l *lab) apply() error {
 	shaping := slices.DeleteFunc(slices.Clone(l.network), func(f fault.Fault) bool { return !f.Kind.Shapes() })
+	for i, f := range shaping {
+		shaping[i] = l.plan.onHosts(f)
+	}
 	if err := l.Shape(rand.Uint64(), shaping...); err != nil {
 		return err
 	}
@@ -127,7 +130,7 @@ func (l *lab) apply() error {
 	for _, f := range l.network {
 		if f.Kind == fault.Partition {
 			if split = describe(f); l.applied[0] != split {
-				if err := l.Partition(f.Groups...); err != nil {
+				if err := l.Partition(l.plan.onHosts(f).Groups...); err != nil {
 					return err
 				}
 			}
@@ -139,16 +142,16 @@ func (l *lab) apply() error {
 		}
 	}
 	l.applied[0] = split
-	for _, n := range l.nodes {
+	for _, n := range l.hosts() {
 		for link, has := range n.cables {
-			if want := n.state != off && !l.network.pulled(link, n.ID); has != want {
+			if want := n.state != off && !l.network.pulled(link, n.id()); has != want {
 				if err := l.SetLink(link, n.ID, want); err != nil {
 					return err
 				}
 				n.cables[link] = want
 			}
 		}
-		drop := l.network.filter(n.ID, l.plan.Links, func(node, link int) string { return l.nodes[node-1].IP(link) })
+		drop := l.network.filter(n.id(), l.plan.Links, func(node, link int) string { return l.host(node).IP(link) })
 		all := ""
 		if len(drop) > 0 {
 			all = fmt.Sprint(drop)

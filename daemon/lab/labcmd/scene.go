@@ -15,6 +15,7 @@ type scene struct {
 	views   map[int]*view // what the nodes see whose daemons run; nil: not heard of yet
 	network network
 	links   int
+	witness bool             // decides between two halves
 	down    map[int]linkDown // what they say of their links; nil where links tell nothing (udp, udpu)
 }
 
@@ -64,7 +65,7 @@ func (s *scene) rings() (rings [][]int, why string, minor bool) {
 			rings = append(rings, v.Members)
 		}
 		// Votes arrive after the ring. Who changes votes by hand sees other results than one vote for each.
-		if s.nodes > 2 && v.Quorate != (2*len(v.Members) > s.nodes) {
+		if tie := s.witness && 2*len(v.Members) == s.nodes; !tie && s.nodes > 2 && v.Quorate != (2*len(v.Members) > s.nodes) {
 			complain(true, "node %d has not counted all votes", id)
 		}
 	}
@@ -190,7 +191,10 @@ func change(before, after [][]int, took time.Duration) string {
 func are(ids []int) string {
 	slices.Sort(ids)
 	if len(ids) == 1 {
-		return fmt.Sprintf("node %d", ids[0])
+		return hostName(ids[0])
+	}
+	if last := len(ids) - 1; last > 0 && ids[last] == witnessID {
+		return are(ids[:last]) + " and " + hostName(witnessID)
 	}
 	return "nodes " + list(ids) + ""
 }

@@ -3,6 +3,7 @@
 package labcmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 func (l *lab) scene() *scene {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := &scene{nodes: len(l.nodes), views: map[int]*view{}, network: l.network, links: l.plan.Links, down: map[int]linkDown{}}
+	s := &scene{nodes: len(l.nodes), views: map[int]*view{}, network: l.network, links: l.plan.Links, witness: l.plan.Witness, down: map[int]linkDown{}}
 	for _, n := range l.nodes {
 		if n.state == running {
 			s.views[n.ID], s.down[n.ID] = n.view, n.links
@@ -91,8 +92,17 @@ func (l *lab) settle(before *scene, began time.Time, say printf) error {
 			}
 		}
 		late := time.Now().After(end)
+		votes := ""
+		if l.qnetd != nil && (why == "" || late) {
+			var pending string
+			votes, pending = l.witnessVotes()
+			why = cmp.Or(why, pending)
+		}
 		if why == "" || late {
 			l.tell(before, began, say)
+			if votes != "" {
+				say("%s", votes)
+			}
 			if why != "" && !minor {
 				say("not converged after %s: %s", seconds(time.Since(began)), why)
 			}
@@ -141,6 +151,10 @@ func (l *lab) status(width int) string {
 			}
 		}
 	}
+	votes := ""
+	if l.witness != nil {
+		votes, _ = l.witnessVotes()
+	}
 	s := l.scene()
 	rings, _, _ := s.rings()
 	var b strings.Builder
@@ -148,13 +162,13 @@ func (l *lab) status(width int) string {
 	w := hostio.NewTable(&b, width)
 	fmt.Fprintln(w, "NODE\tDAEMON\tRING\tMEMBERS\tQUORUM\tLINKS DOWN")
 	l.mu.Lock()
-	for _, n := range l.nodes {
+	for _, n := range l.hosts() {
 		ring, sees, quorate, down := "-", "-", "-", "-"
 		if v := n.view; v != nil && n.state == running {
 			ring, sees, quorate = v.Ring, list(v.Members), map[bool]string{true: "yes", false: "no"}[v.Quorate]
 			down = s.unreached(n.ID)
 		}
-		fmt.Fprintf(w, "%d\t%s %s\t%s\t%s\t%s\t%s\n", n.ID, n.Daemon.Name, n.state, ring, sees, quorate, down)
+		fmt.Fprintf(w, "%s\t%s %s\t%s\t%s\t%s\t%s\n", list([]int{n.id()}), n.Daemon.Name, n.state, ring, sees, quorate, down)
 	}
 	faults := l.network.lines()
 	l.mu.Unlock()
@@ -162,6 +176,9 @@ func (l *lab) status(width int) string {
 		faults = append(faults, err.Error())
 	} else if lost > 0 {
 		faults = append(faults, "the network emulator was overloaded and lost "+plural(lost, "packet"))
+	}
+	if votes != "" {
+		faults = append(faults, votes)
 	}
 	if l.plan.Pacemaker {
 		faults = append(faults, l.pacemaker())

@@ -84,6 +84,9 @@ func (p *plan) network() (w network, err error) {
 
 // shape returns the network after a delay or loss command.
 func (w network) shape(r request, p *plan) (network, error) {
+	if !p.Witness && slices.Contains(slices.Concat(r.Nodes, slices.Concat(r.Parts...)), witnessID) {
+		return nil, errNoWitness
+	}
 	f := fault.Fault{Kind: fault.Kind(r.Command), Link: r.Link, Delay: r.Delay, Percent: r.Percent}
 	for _, site := range r.Parts {
 		f.Groups = append(f.Groups, slices.Sorted(slices.Values(site)))
@@ -102,7 +105,7 @@ func (w network) shape(r request, p *plan) (network, error) {
 		nodes = []int{fault.AllNodes}
 	}
 	for _, f.Node = range nodes {
-		if err := emulator.Check(f, p.Nodes, p.Links); err != nil {
+		if err := emulator.Check(p.onHosts(f), p.hosts(), p.Links); err != nil {
 			return nil, err
 		}
 		w = w.add(f)
@@ -123,7 +126,7 @@ func describeShaping(f fault.Fault) string {
 	if f.Groups != nil {
 		paths = "between sites " + lists(f.Groups)
 	} else if f.Node != fault.AllNodes {
-		paths = fmt.Sprint("to and from node ", f.Node)
+		paths = "to and from " + hostName(f.Node)
 	}
 	return what + " " + paths + where(f)
 }
