@@ -422,6 +422,10 @@ var Schema = []Key{
 		Identifies the certificate of a witness that corosyncctl(8) has set up; do not edit it. With this key, the daemon
 		starts corosync-qdevice while model is set, and stops it otherwise. corosyncctl sets model only while the number
 		of nodes is even.`},
+	{Name: "quorum.device.former_nodes", Type: str, Help: `
+		Names of nodes that corosyncctl(8) has removed in their absence, while quorum depended on the witness. With their
+		old file they would get its vote once the members disconnect, so it keeps voting for any number of nodes. Unset
+		the key when those files have been deleted.`},
 	{Name: "quorum.device.master_wins", Type: u8, Ignored: true,
 		Help: `The daemon only stores it. A device enables this mode through votequorum_qdevice_master_wins(3).`},
 

@@ -84,6 +84,7 @@ func (a *admin) checkWitness() {
 			continue
 		}
 		a.counts["witness repairs"]++
+		a.sh(via, done, "corosyncctl config unset quorum.device.former_nodes --accept overlap") // the repair has deleted their files
 		line, ok := a.run(via, "corosyncctl invite --witness --expires 1m 2>&1")
 		if !ok {
 			a.sh(via, done, "corosyncctl witness remove") // for settings that exclude one

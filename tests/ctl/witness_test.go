@@ -4,9 +4,11 @@ package ctl
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -77,9 +79,11 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.sh(1, done, "rm /var/lib/pacemaker/cib/cib.xml")
 	c.ctl(1, needsForce, "witness remove", "lose quorum")
 	c.ctl(1, refused, "invite --witness", "n2: down")
-	c.ctl(1, done, "remove n2", "no vote while")
-	c.agree(1, 1, 1)
-	c.ctl(3, done, c.invite(1), "votes again")
+	c.ctl(1, done, "remove n2", "former_nodes: n2")
+	c.agree(2, 2, 1)
+	c.ctl(1, done, "config unset quorum.device.former_nodes --accept overlap")
+	c.ctl(3, done, c.invite(1))
+	c.eventually(3, "corosyncctl witness status")
 	c.ctl(1, done, "witness remove --dry-run", "Nothing was changed")
 	c.ctl(1, done, "witness remove", "Removed the witness 10.77.0.6", "Quorum needs both")
 	c.agree(2, 2, 1, 3)
@@ -251,9 +255,38 @@ func TestNodeJoinsWhileTheWitnessIsDown(t *testing.T) {
 	c.Node(witness).PowerOff()
 	c.eventually(1, "corosyncctl witness status | grep -c ': no vote' | grep -x 2")
 	c.Node(3).Filter("ip saddr 10.77.0.2")
-	c.ctl(3, refused, c.invite(1), "undone")
+	c.ctl(3, reverted, c.invite(1), "undone")
 	c.awaitConf(2, "model: net", true)
 	c.Node(3).Filter()
 	c.ctl(3, done, c.invite(1), "Warning: cannot reach TCP port 5403")
 	c.agree(3, 2, 1, 2, 3)
+}
+
+// The removed node starts again with its old file. It reaches the witness, but no member that could correct it.
+func TestRemovedNodeGetsNoVote(t *testing.T) {
+	const witness = 5
+	c := newWitnessMachines(t, 5, 2)
+	defer c.guard(1)()
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.stop(2)
+	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *1'")
+	c.ctl(1, done, "remove n2", "Warning: n2 must be off")
+	c.ctl(3, done, c.invite(1))
+	c.ctl(4, done, c.invite(1))
+	c.agree(4, 3, 1, 3, 4)
+	c.Node(2).Filter("meta l4proto udp")
+	c.sh(2, done, "corosync")
+	removed := c.Node(2).Watch()
+	c.eventually(2, "corosync-qdevice-tool -sv | grep 'Echo reply received'")
+	c.ctl(1, needsForce, "witness remove", `\[overlap\] n2: removed while absent`)
+	c.ctl(witness, needsForce, c.invite(1, "--witness"), `\[overlap\] n2: removed while absent`)
+	if list, err := decisions(removed); err != nil || slices.ContainsFunc(list, func(d history.Decision) bool { return d.Quorate }) {
+		t.Fatalf("the removed node has had quorum: %v %v", list, err)
+	}
+
+	c.stop(2)
+	c.Node(2).Filter()
+	c.ctl(2, done, c.invite(1))
+	c.awaitConf(1, "former_nodes", false)
+	c.ctl(1, done, "witness remove")
 }

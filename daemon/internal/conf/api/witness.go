@@ -8,6 +8,9 @@ const (
 	DeviceModelKey = "quorum.device.model"
 	// WitnessKey marks a device as a witness of corosyncctl. Its value identifies the certificate.
 	WitnessKey = "quorum.device.witness"
+	// FormerNodesKey names the nodes that were removed in their absence by half of the nodes and the witness. The witness knows no
+	// revisions, so it would give them quorum as soon as the members stopped using it.
+	FormerNodesKey = "quorum.device.former_nodes"
 )
 
 // WitnessCommand is the hidden command of corosyncctl with which the daemon runs a WitnessTask. It reads the task from

@@ -50,7 +50,8 @@ var checkedKeys = map[string]string{
 		totem.interface.N.broadcast totem.interface.N.mcastport totem.interface.N.ttl quorum.provider`,
 	"encryption": `totem.crypto_cipher totem.crypto_hash totem.secauth totem.keyfile totem.key`,
 	"nodes and votes": `
-		nodelist.node.N.nodeid nodelist.node.N.name nodelist.node.N.quorum_votes quorum.expected_votes quorum.device.model quorum.device.votes`,
+		nodelist.node.N.nodeid nodelist.node.N.name nodelist.node.N.quorum_votes quorum.expected_votes quorum.device.model quorum.device.votes
+		quorum.device.former_nodes`,
 	"timerLimits": `
 		totem.token totem.token_coefficient totem.consensus totem.join totem.send_join totem.merge totem.fail_recv_const
 		totem.token_retransmit totem.token_retransmits_before_loss_const totem.hold

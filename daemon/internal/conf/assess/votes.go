@@ -8,6 +8,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
 )
 
 func (a *assessor) votes(keys *icmap.Map) {
@@ -26,6 +27,13 @@ func (a *assessor) votes(keys *icmap.Map) {
 	if a.Before.Quorate && a.gainsMajority() {
 		a.risk(api.RiskOverlap, "%s may have quorum too, and run the services that these votes would let continue here; "+
 			"make sure that the absent nodes are powered off", a.absent(a.running))
+	}
+	if added := a.newFormerNodes(); added != "" {
+		a.warn("%s must be off: while a removed node reaches the witness, that gives the members no vote, and they lose quorum", added)
+	}
+	if freed := a.freedNodes(); freed != "" {
+		a.risk(api.RiskOverlap, "%s: removed while absent, and could get quorum from the present witness after this change; "+
+			"make sure that corosync.conf is deleted there", freed)
 	}
 	if breaksDevice(a.Next, keys) && !breaksDevice(a.running, a.daemon.Keys()) {
 		a.risk(api.RiskQuorum, "corosync-qdevice would exit, because its algorithm ffsplit needs quorum.device.votes: 1, and one vote for each node")
@@ -46,6 +54,23 @@ func (a *assessor) gainsMajority() bool {
 		}
 	}
 	return false
+}
+
+// freedNodes names those of api.FormerNodesKey that the witness would no longer hold back.
+func (a *assessor) freedNodes() string {
+	return strings.Join(slices.DeleteFunc(formerNodes(a.base), func(name string) bool {
+		return a.Next.Quorum.Device != "" && slices.Contains(formerNodes(a.file), name) ||
+			slices.ContainsFunc(a.Next.Nodes, func(n config.Node) bool { return n.Name == name })
+	}), ", ")
+}
+
+func (a *assessor) newFormerNodes() string {
+	return strings.Join(slices.DeleteFunc(formerNodes(a.file), func(name string) bool { return slices.Contains(formerNodes(a.base), name) }), ", ")
+}
+
+func formerNodes(f *File) []string {
+	list, _ := editor.Get(f.text, api.FormerNodesKey)
+	return strings.Fields(list)
 }
 
 // IsFFSplit reports whether a configuration has corosync-qdevice with its default algorithm.

@@ -43,7 +43,7 @@ func examineWitness(cfg *config.Config, db *icmap.Map, report *api.WitnessReport
 	case even && !voting:
 		list = append(list, finding{id, "the witness has no vote, although the number of nodes is even",
 			"After an even split, neither partition is quorate.", repeatInvitation})
-	case len(cfg.Nodes)%2 == 1 && voting:
+	case len(cfg.Nodes)%2 == 1 && voting && !db.Has(api.FormerNodesKey):
 		list = append(list, finding{id, "the witness has a vote, although the number of nodes is odd",
 			"That raises the quorum, so a failure of the witness counts like that of a node.", repeatInvitation})
 	}

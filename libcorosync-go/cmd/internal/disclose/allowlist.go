@@ -43,7 +43,7 @@ var allowlist = []struct {
 	{scalar, `nodelist`, `local_node_pos`},
 	{word, `nodelist\.node(\.\d+)?`, `name ring\d_addr pending site`},
 	{scalar, `nodelist\.node(\.\d+)?`, `nodeid quorum_votes`},
-	{word, `quorum`, `provider device\.(model|site|witness) device\.net\.host`},
+	{word, `quorum`, `provider device\.(model|site|witness|former_nodes) device\.net\.host`},
 	{scalar, `quorum`, `provider_timeout expected_votes(_tracking)? two_node (cancel_)?wait_for_all last_man_standing(_window)?
 		auto_tie_breaker(_node)? allow_downscale allow_split_services votes leaving_timeout`},
 	{scalar, `quorum\.device`, `timeout sync_timeout votes master_wins`},

@@ -24,7 +24,8 @@ func (a *admission) certificateForNode(ctx context.Context, text []byte) (*api.C
 	case a.entry.Refresh: // it needs the other files in any case
 		return nil, nil
 	}
-	return nil, fail(api.Refused, "the inviting node lacks the certificate of the witness; invite on another member, or first %s", repeatAdvice)
+	return nil, fail(api.Refused, "the inviting node lacks the certificate of the witness; invite on another member, or remove the witness, or first %s",
+		repeatAdvice)
 }
 
 // checkDevice finds out whether this node can use the witness. One that is down does not prevent a join.

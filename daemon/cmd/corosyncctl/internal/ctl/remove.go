@@ -43,7 +43,13 @@ func (s *session) remove(ctx context.Context, args []string) error {
 }
 
 func deleting(id uint32) edit {
-	return func(state *api.State) ([]byte, error) { return withoutNode(state.Text, id) }
+	return func(state *api.State) ([]byte, error) {
+		text, err := noteFormerNode(state, id)
+		if err != nil {
+			return nil, err
+		}
+		return withoutNode(text, id)
+	}
 }
 
 // planRemoval has the members validate the final file before the node is stopped.
@@ -56,9 +62,17 @@ func (s *session) planRemoval(ctx context.Context, node editor.Node) (attempt, e
 		warnOfTwoNode(a.Plan)
 	}
 	if err == nil || a.Outcome == api.NeedsForce {
-		err = s.checkDropped(ctx, a, risksOf(err))
+		err = s.checkDropped(ctx, a, append(risksOf(err), formerNodeRisks(a, node)...))
 	}
 	return a, err
+}
+
+// formerNodeRisks turns the members' warning into a risk where a loss of quorum stops resources, or resets hosts.
+func formerNodeRisks(a attempt, node editor.Node) []api.Finding {
+	if value(a.text, api.FormerNodesKey) == value(a.state.Text, api.FormerNodesKey) || !nodestate.PacemakerRunning() {
+		return nil
+	}
+	return []api.Finding{risk(api.RiskOverlap, "if %s still runs and reaches the witness, the members lose quorum; make sure that it is powered off", node)}
 }
 
 // checkDropped finds out whether the nodes that a file omits can go, before any of them loses its vote. It reports their risks

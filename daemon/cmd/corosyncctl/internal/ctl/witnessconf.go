@@ -10,6 +10,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
 )
 
 const (
@@ -70,6 +71,7 @@ func withWitness(text []byte, w witness) ([]byte, error) {
 	d.setWitnessVote(false)
 	timeout, sync := witnessTimeouts(cfg, text)
 	d.set(api.WitnessKey, w.ID)
+	d.unset(api.FormerNodesKey)
 	d.setUnless(deviceSiteKey, w.Site, "")
 	d.set("quorum.device.timeout", timeout.Milliseconds())
 	d.set("quorum.device.sync_timeout", sync.Milliseconds())
@@ -111,17 +113,40 @@ func (d *draft) setWitnessVote(voting bool) {
 	}
 }
 
-// fitWitness lets a witness of corosyncctl vote exactly if the nodes can split evenly. With an odd number of nodes, its vote
-// would raise the quorum, so that no node could fail beside it.
+// fitWitness lets a witness of corosyncctl vote if the nodes can split evenly, or if it holds former nodes back. With an odd
+// number of nodes, its vote raises the quorum, so that no node can fail beside it.
 func fitWitness(text []byte) ([]byte, error) {
 	w, t := witnessOf(text), count(text)
-	wanted := t.nodes%2 == 0 && t.voters == t.nodes && t.votes == t.nodes
-	if !w.Managed || w.Voting == wanted || !needsOneVoteEach(text) && w.Voting {
+	if !w.Managed || w.Voting && !needsOneVoteEach(text) {
 		return text, nil
 	}
-	d := draft{text: text}
-	d.setWitnessVote(wanted)
+	d, former := draft{text: text}, strings.Fields(value(text, api.FormerNodesKey))
+	absent := slices.DeleteFunc(slices.Clone(former), func(name string) bool { // a node that has joined again has a new file
+		return slices.ContainsFunc(nodesOf(text), func(n editor.Node) bool { return n.Name == name && pending(text, n.ID) == "" })
+	})
+	if len(absent) < len(former) {
+		d.setUnless(api.FormerNodesKey, strings.Join(absent, " "), "")
+	}
+	if wanted := (t.nodes%2 == 0 || len(absent) > 0) && t.voters == t.nodes && t.votes == t.nodes; w.Voting != wanted {
+		d.setWitnessVote(wanted)
+	}
 	return d.text, d.err
+}
+
+// noteFormerNode maintains api.FormerNodesKey before a node is deleted. A pending one was present while it became so.
+func noteFormerNode(state *api.State, id uint32) ([]byte, error) {
+	text, members := state.Text, 0
+	for _, n := range state.Nodes {
+		if n.Member {
+			members++
+		}
+	}
+	w, former := witnessOf(text), value(text, api.FormerNodesKey)
+	n, listed := nodeWithID(text, id)
+	if !w.Managed || !w.Voting || !listed || isMember(state, id) || pending(text, id) != "" || 2*members > len(state.Nodes) && former == "" {
+		return text, nil
+	}
+	return editor.Set(text, api.FormerNodesKey, former+" "+n.String())
 }
 
 // withoutWitness deletes any quorum device. Two nodes get two_node if they are to rely on fencing instead.

@@ -28,6 +28,9 @@ func (s *session) refitWitness(ctx context.Context) *api.Plan {
 		s.note("The witness has no vote while the number of nodes is odd.")
 		return a.Plan
 	}
+	if hasDevice(state.Text) { // only the list of former nodes has changed
+		return nil
+	}
 	if err = qdevice.Probe(ctx, witnessOf(a.text).address()); err == nil {
 		err = s.awaitVotes(ctx)
 	}
@@ -43,7 +46,7 @@ func (s *session) refitWitness(ctx context.Context) *api.Plan {
 // and two members would lose quorum.
 func (s *session) suspendSilentWitness(ctx context.Context) error {
 	state, err := s.state(ctx)
-	if err != nil || !witnessOf(state.Text).Managed || !hasDevice(state.Text) {
+	if err != nil || !witnessOf(state.Text).Managed || !hasDevice(state.Text) || value(state.Text, api.FormerNodesKey) != "" {
 		return err
 	}
 	nodes, _, err := deviceStates(ctx, state)
