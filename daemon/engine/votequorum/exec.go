@@ -56,7 +56,8 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 		// This message may have waited through a membership change, and would restore a vote that the device has withdrawn.
 		const polled = ipcmsg.VotequorumNodeQdeviceAlive | ipcmsg.VotequorumNodeQdeviceCastVote
 		e.pollUnannounced = m.Flags&polled != n.flags&polled
-		m.Flags = m.Flags&^polled | n.flags&polled
+		const current = polled | ipcmsg.VotequorumNodeQdeviceRegistered
+		m.Flags = m.Flags&^current | n.flags&current
 	}
 	n.flags, n.votes, n.state = m.Flags, m.Votes, stateMember
 	e.extraInfoFlag(n)

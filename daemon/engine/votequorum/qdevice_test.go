@@ -261,3 +261,15 @@ func TestNodeTable(t *testing.T) {
 		t.Error("the table grows beyond its bound")
 	}
 }
+
+// A message that was queued before the device left must not register it again.
+func TestOwnNodeInfoKeepsTheDeviceUnregistered(t *testing.T) {
+	c := newCluster(t, 3, nil)
+	c.Form(1)
+	e := c.engines[1]
+	stale := ipcmsg.ExecVotequorumNodeInfoMsg{NodeID: 1, Votes: 1, ExpectedVotes: 3, Flags: ipcmsg.VotequorumNodeQdeviceRegistered}
+	e.execNodeInfo(1, stale.Append(nil, ipcmsg.Order(false)), false)
+	if e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered) {
+		t.Error("the device is registered")
+	}
+}
