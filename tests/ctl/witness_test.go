@@ -21,7 +21,8 @@ const (
 func newWitnessMachines(t *testing.T, machines, members int) cluster {
 	netns.Need(t, "corosync-qdevice", "corosync-qnetd", "certutil")
 	c := newServiceMachines(t, machines)
-	c.ctl(1, done, "init --link eth0 --name prod --site east "+quickSettings)
+	// The heartbeat follows token, and corosync-qdevice has no priority on a busy machine.
+	c.ctl(1, done, "init --link eth0 --name prod --site east "+strings.Replace(quickSettings, "token=2000", "token=6000", 1))
 	for id := 2; id <= members; id++ {
 		c.ctl(id, done, c.invite(1))
 	}
@@ -49,7 +50,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.ctl(first, done, c.invite(2, "--witness")+" --site cloud", "after:  3 of 3 votes present, 2 needed", `witness of the cluster "prod"`)
 	c.hasNothing(first)
 	c.sh(first, done, "corosync-qnetd-tool -s", `Required \(client certificate required\)`, `clients:\s+2`)
-	c.sh(1, done, "corosync-qdevice-tool -sv", `TLS active:\s+Yes \(client certificate sent\)`, `HB interval:\s+1600ms`)
+	c.sh(1, done, "corosync-qdevice-tool -sv", `TLS active:\s+Yes \(client certificate sent\)`, `HB interval:\s+4800ms`)
 	c.ctl(1, done, "witness status", "10.77.0.5:5403", "cloud", "valid until", "n1: voting", "n2: voting")
 	c.ctl(1, done, "config show", "site: east", "site: west", "tls: required")
 	c.agree(3, 2, 1, 2)
@@ -69,7 +70,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.ctl(1, done, "witness status", "10.77.0.6:5403")
 	c.ctl(1, needsForce, "config set quorum.device.witness=other", `\[overlap\]`)
 
-	c.ctl(1, done, "remove n4", "no vote while")
+	c.ctl(1, done, "remove n4", "after:  3 of 3 votes present, 2 needed", "no vote while")
 	c.eventually(4, "test ! -e "+nodeDatabase)
 	c.addFenceDevice(1, 2, 3)
 	c.ctl(1, done, "remove n3", "votes again")
@@ -79,7 +80,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.sh(1, done, "rm /var/lib/pacemaker/cib/cib.xml")
 	c.ctl(1, needsForce, "witness remove", "lose quorum")
 	c.ctl(1, refused, "invite --witness", "n2: down")
-	c.ctl(1, done, "remove n2", "former_nodes: n2")
+	c.ctl(1, done, "remove n2 --accept overlap", "former_nodes: n2")
 	c.agree(2, 2, 1)
 	c.ctl(1, done, "config unset quorum.device.former_nodes --accept overlap")
 	c.ctl(3, done, c.invite(1))
@@ -92,8 +93,8 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 }
 
 func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {
-	const witness, other = 3, 4
-	c := newWitnessMachines(t, 4, 2)
+	const witness, other, blank = 3, 4, 5
+	c := newWitnessMachines(t, 5, 2)
 	before := c.read(1, conf)
 	restore := c.hide(2, "corosync-qdevice")
 	c.ctl(1, refused, "invite --witness", "n2: the package corosync-qdevice is not installed")
@@ -111,7 +112,7 @@ func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {
 		t.Fatal("a refused witness has changed the configuration")
 	}
 	c.ctl(witness, done, join)
-	c.ctl(other, refused, join, "used")
+	c.ctl(other, refused, join, "used.*invite --witness")
 
 	c.ctl(other, done, "init --link eth0 --name prod "+quickSettings)
 	join = c.invite(other, "--witness")
@@ -125,10 +126,15 @@ func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {
 	c.sh(witness, done, "cat /run/corosync-qnetd/*.pid", "^"+server+"$")
 	c.ctl(1, done, "witness status")
 
-	restore = c.hide(witness, "corosync-qdevice")
-	c.ctl(witness, refused, c.invite(other), "has a witness, but the package corosync-qdevice")
-	restore()
+	c.ctl(witness, done, "witness status", "witness of: prod, test")
+	c.ctl(witness, refused, c.invite(1), "this host is the cluster's witness")
+	c.hide(blank, "corosync-qdevice")
+	c.ctl(blank, refused, c.invite(1), "on this host the package corosync-qdevice")
+	c.ctl(1, needsForce, "config set totem.token=1000", `\[timeout\] quorum.device.timeout is too long`)
+	c.ctl(1, needsForce, "config set totem.cluster_name=new --accept identity", `\[quorum\] the certificate is for the old name`)
 	c.ctl(other, done, "witness remove")
+	c.ctl(other, done, "config set totem.cluster_name=new --accept identity")
+	c.ctl(other, refused, "invite --witness", "not in effect yet")
 	c.ctl(other, done, "config set quorum.auto_tie_breaker=1 --force")
 	c.ctl(other, refused, "invite --witness", "auto_tie_breaker cannot be combined")
 }
@@ -270,7 +276,8 @@ func TestRemovedNodeGetsNoVote(t *testing.T) {
 	c.ctl(witness, done, c.invite(1, "--witness"))
 	c.stop(2)
 	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *1'")
-	c.ctl(1, done, "remove n2", "Warning: n2 must be off")
+	c.ctl(1, needsForce, "remove n2", `\[overlap\] if n2 still runs`)
+	c.ctl(1, done, "remove n2 --accept overlap")
 	c.ctl(3, done, c.invite(1))
 	c.ctl(4, done, c.invite(1))
 	c.agree(4, 3, 1, 3, 4)

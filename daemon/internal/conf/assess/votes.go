@@ -28,8 +28,15 @@ func (a *assessor) votes(keys *icmap.Map) {
 		a.risk(api.RiskOverlap, "%s may have quorum too, and run the services that these votes would let continue here; "+
 			"make sure that the absent nodes are powered off", a.absent(a.running))
 	}
+	if name, _ := editor.Get(a.base.text, "totem.cluster_name"); keys.Has(api.WitnessKey) && a.daemon.Keys().Has(api.WitnessKey) {
+		if next, _ := editor.Get(a.file.text, "totem.cluster_name"); next != name {
+			a.risk(api.RiskQuorum, "the certificate is for the old name, so each node would lose the vote of the witness when it restarts; "+
+				"run 'corosyncctl witness remove' first, and add it again after the last restart")
+		}
+	}
 	if added := a.newFormerNodes(); added != "" {
-		a.warn("%s must be off: while a removed node reaches the witness, that gives the members no vote, and they lose quorum", added)
+		a.risk(api.RiskOverlap, "if %s still runs and reaches the witness, that gives the members no vote, and they lose quorum; "+
+			"make sure that it is powered off", added)
 	}
 	if freed := a.freedNodes(); freed != "" {
 		a.risk(api.RiskOverlap, "%s: removed while absent, and could get quorum from the present witness after this change; "+

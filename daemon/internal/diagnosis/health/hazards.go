@@ -28,6 +28,8 @@ func hazards(cfg *config.Config, db *icmap.Map, root string) (list []api.Hazard)
 	}
 	for _, f := range examineVotes(cfg, db, &s) {
 		switch {
+		case f.id == "witness-timeouts":
+			add(f.id, api.RiskTimeout, f)
 		case f.id == "unsafe-quorum" && s.sbdTimeout != 0:
 			add(f.what, api.RiskWatchdog, f)
 		case f.id == "unsafe-quorum":

@@ -114,9 +114,9 @@ func (c *Cluster) checkDevice(add adder) {
 			continue
 		case deviceNotVoting:
 			advice = "Check that corosync-qnetd runs and is reachable; corosync-qdevice-tool -s shows the connection."
-			if c.Device.Witness {
-				advice = "Run corosyncctl witness status. If its host is lost, replace it with corosyncctl invite --witness."
-			}
+		}
+		if c.Device.Witness {
+			advice = "Run corosyncctl witness status on those nodes. If its host is lost, replace it with corosyncctl invite --witness."
 		}
 		add("qdevice-down", nodes, "the quorum device is "+state+" on "+c.names(nodes),
 			"Without its votes, the failure of a node can cost the cluster its quorum.", advice)

@@ -31,12 +31,19 @@ func (a *admission) certificateForNode(ctx context.Context, text []byte) (*api.C
 // checkDevice finds out whether this node can use the witness. One that is down does not prevent a join.
 func (j *joiner) checkDevice(ctx context.Context) error {
 	w := witnessOf(j.offer.State.Text)
+	if w.exists() && w.Host != "" && isLocal(w.Host) && !j.entry.Refresh {
+		const text = "this host is the cluster's witness, and its failure would cost two votes"
+		if w.Managed {
+			return fail(api.Refused, text+"; first run 'corosyncctl witness remove' on a member")
+		}
+		j.note("Warning: " + text + ".")
+	}
 	if !w.Managed {
 		return nil
 	}
 	err := qdevice.CheckNode()
 	if err != nil && !j.entry.Refresh {
-		return fail(api.Refused, "the cluster has a witness, but %v", err)
+		return fail(api.Refused, "the cluster has a witness, but on this host %v", err)
 	}
 	if err = cmp.Or(err, qdevice.Probe(ctx, w.address())); err != nil {
 		j.note("Warning: %v", err)

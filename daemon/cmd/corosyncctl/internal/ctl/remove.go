@@ -32,7 +32,7 @@ func (s *session) remove(ctx context.Context, args []string) error {
 	}
 	s.report.Node, s.report.NodeID = node.String(), node.ID
 	a, err := s.planRemoval(ctx, node)
-	if s.showPlan(a); err != nil {
+	if s.showPlan(s.withFittedWitness(ctx, a)); err != nil {
 		return err
 	}
 	if s.dryRun {
@@ -62,17 +62,9 @@ func (s *session) planRemoval(ctx context.Context, node editor.Node) (attempt, e
 		warnOfTwoNode(a.Plan)
 	}
 	if err == nil || a.Outcome == api.NeedsForce {
-		err = s.checkDropped(ctx, a, append(risksOf(err), formerNodeRisks(a, node)...))
+		err = s.checkDropped(ctx, a, risksOf(err))
 	}
 	return a, err
-}
-
-// formerNodeRisks turns the members' warning into a risk where a loss of quorum stops resources, or resets hosts.
-func formerNodeRisks(a attempt, node editor.Node) []api.Finding {
-	if value(a.text, api.FormerNodesKey) == value(a.state.Text, api.FormerNodesKey) || !nodestate.PacemakerRunning() {
-		return nil
-	}
-	return []api.Finding{risk(api.RiskOverlap, "if %s still runs and reaches the witness, the members lose quorum; make sure that it is powered off", node)}
 }
 
 // checkDropped finds out whether the nodes that a file omits can go, before any of them loses its vote. It reports their risks

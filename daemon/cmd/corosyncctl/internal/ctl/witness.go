@@ -66,8 +66,10 @@ func deviceStates(ctx context.Context, state *api.State) (nodes []witnessNode, v
 		switch votes = max(votes, info.QdeviceVotes); {
 		case !n.Member:
 			node.State = "not a member"
-		case info.Flags&votequorum.QdeviceAlive == 0:
+		case info.Flags&votequorum.QdeviceRegistered == 0:
 			node.State, node.fails = "corosync-qdevice is not running", true
+		case info.Flags&votequorum.QdeviceAlive == 0:
+			node.State, node.fails = "corosync-qdevice is silent: it has failed, or waits for a decision", true
 		case info.Flags&votequorum.QdeviceCastVote == 0:
 			node.State, node.fails = "no vote", true
 		}
@@ -89,7 +91,11 @@ func lackingVote(nodes []witnessNode) string {
 
 func (s *session) witnessStatus(ctx context.Context, _ []string) error {
 	state, err := s.state(ctx)
-	if err != nil {
+	if served := qdevice.Clusters(); len(served) > 0 && (err != nil || isPlaceholder(state.Text)) {
+		s.say("This host was made the witness of: %s. 'corosync-qnetd-tool -l' lists the connected nodes; "+
+			"run this command on one of them for more.", strings.Join(served, ", "))
+		return nil
+	} else if err != nil {
 		return err
 	}
 	text := state.Text
@@ -111,13 +117,15 @@ func (s *session) witnessStatus(ctx context.Context, _ []string) error {
 		r.Algorithm = cmp.Or(value(text, algorithmKey), "ffsplit")
 	}
 	s.report.Witness = r
-	s.print(r.text())
+	s.print(r.text(count(text).nodes))
 	fitted, _ := fitWitness(text) // the running file is valid
 	switch lacking := lackingVote(r.Nodes); {
 	case r.Managed && (certificateErr != nil || installed.ID != r.ID):
 		return fmt.Errorf("this node lacks the certificate of the witness; %s", repeatAdvice)
 	case len(pendingNodes(text)) == 0 && !slices.Equal(fitted, text):
 		return fmt.Errorf("a change was interrupted, so the vote does not suit the number of nodes; %s", repeatAdvice)
+	case lacking != "" && value(text, api.FormerNodesKey) != "":
+		return cmp.Or(qdevice.Probe(ctx, r.address()), fmt.Errorf("no vote on %s; make sure that the removed %s is off", lacking, value(text, api.FormerNodesKey)))
 	case lacking != "" && r.Host != "":
 		return cmp.Or(qdevice.Probe(ctx, r.address()), fmt.Errorf("no vote on %s; see 'journalctl -u corosync-qdevice' there", lacking))
 	case lacking != "":
@@ -128,7 +136,7 @@ func (s *session) witnessStatus(ctx context.Context, _ []string) error {
 	return nil
 }
 
-func (r *witnessReport) text() string {
+func (r *witnessReport) text(nodes int) string {
 	var b strings.Builder
 	line := func(label, format string, args ...any) {
 		fmt.Fprintf(&b, "%-13s%s\n", label+":", fmt.Sprintf(format, args...))
@@ -145,9 +153,9 @@ func (r *witnessReport) text() string {
 		line("Set up by", "another tool, such as pcs, crmsh or pvecm")
 	}
 	switch {
-	case !r.Voting:
-		line("Votes", "0; it votes only for an even number of nodes with one vote each")
-	case r.Algorithm != "":
+	case !r.Voting && nodes%2 == 1:
+		line("Votes", "0, because the number of nodes is odd")
+	case r.Voting && r.Algorithm != "":
 		line("Votes", "%d, by the algorithm %s", r.Votes, r.Algorithm)
 	default:
 		line("Votes", "%d", r.Votes)
@@ -200,7 +208,7 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 	s.report.Revision = a.Revision
 	s.say("Removed the witness %s.", w.Host)
 	s.adviseOnQuorum(a.text)
-	s.note("If that host serves no other cluster, run 'systemctl disable --now corosync-qnetd' there.")
+	s.note("If %s serves no other cluster, run 'systemctl disable --now corosync-qnetd' there.", cmp.Or(w.Host, "its host"))
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
+	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
 
@@ -56,7 +57,7 @@ func witnessObstacle(state *api.State) error {
 	return checkClusterName(value(text, clusterNameKey))
 }
 
-// checkStartOptions refuses the options that exclude a device. The daemons keep them until they restart.
+// checkStartOptions refuses the options that exclude a device, and a new name. The daemons keep both until they restart.
 func checkStartOptions(ctx context.Context, text []byte) error {
 	client, err := votequorum.Dial(ctx, votequorum.Options{})
 	if err != nil {
@@ -70,6 +71,14 @@ func checkStartOptions(ctx context.Context, text []byte) error {
 		if number(text, key) != 0 || info.Flags&flag != 0 {
 			return fail(api.Refused, "%s cannot be combined with a witness; unset it, and then restart corosync on each node", key)
 		}
+	}
+	keys, err := cmap.Dial(ctx, cmap.Options{})
+	if err != nil {
+		return explain(ctx, err)
+	}
+	defer func() { _ = keys.Close() }()
+	if running, err := cmap.Get[string](ctx, keys, clusterNameKey); err != nil || running != value(text, clusterNameKey) {
+		return fail(api.Refused, "the new totem.cluster_name is not in effect yet; first restart corosync on each node")
 	}
 	return nil
 }
@@ -228,7 +237,7 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 		cause = s.awaitVotes(ctx)
 	}
 	if cause == nil {
-		if old.Managed && old.Host != w.Host {
+		if old.Managed && old.Host != w.Host && old.ID != w.ID {
 			s.note("This replaces the witness %s. If that host still runs and serves no other cluster, stop corosync-qnetd there.", old.Host)
 		}
 		return nil

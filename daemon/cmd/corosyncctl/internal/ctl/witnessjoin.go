@@ -82,7 +82,11 @@ func (c *candidate) run(ctx context.Context) error {
 		return err
 	}
 	c.send(message{Step: stepSigned, Witness: &witnessMessage{witness: witness{Port: c.server.Port()}, CA: ca, DER: issued}})
-	done, err := c.expect(context.WithoutCancel(ctx), stepServing)
+	done, err := c.expect(ctx, stepServing)
+	if errors.Is(err, errPeerLost) && ctx.Err() != nil {
+		c.note("The cluster completes or undoes the change in any case. Waiting for the result; a second signal ends that.")
+		done, err = c.expect(context.WithoutCancel(ctx), stepServing)
+	}
 	if err != nil {
 		return err
 	}
@@ -145,7 +149,11 @@ func (c *candidate) address() (string, error) {
 		if addr, ok := config.ParseAddr(links[0]); ok && (addr.IsLoopback() || addr.IsUnspecified() || host.Temporary(addr)) {
 			return "", fail(api.Refused, "--link %s is not a permanent address at which the nodes can reach this host", links[0])
 		}
-		return resolveLink(links[0], name, inviter)
+		address, err := resolveLink(links[0], name, inviter)
+		if _, ok := config.ParseAddr(address); err == nil && !ok && !nameSyntax.MatchString(address) {
+			return "", fail(badUsage, "--link needs an address without a port, an interface, a subnet or a host name, not %q", address)
+		}
+		return address, err
 	}
 	switch sources := host.Sources(name, inviter); len(sources) {
 	case 0:
@@ -159,7 +167,7 @@ func (c *candidate) address() (string, error) {
 
 // checkName refuses a second cluster with one name, because corosync-qnetd would take the two for partitions of one.
 func (c *candidate) checkName(ctx context.Context, offer *witnessMessage) error {
-	const advice = "use another host, or give this cluster another totem.cluster_name"
+	const advice = "use another host, or change this cluster's totem.cluster_name and restart its nodes"
 	usage, err := c.server.Usage(ctx, offer.Cluster)
 	same := usage.UUID != "" && usage.UUID == offer.UUID
 	switch {

@@ -63,6 +63,20 @@ func (s *session) suspendSilentWitness(ctx context.Context) error {
 	return err
 }
 
+// withFittedWitness returns a planned change as it will be after refitWitness.
+func (s *session) withFittedWitness(ctx context.Context, a attempt) attempt {
+	fitted, err := fitWitness(a.text)
+	if err != nil || a.Plan == nil || slices.Equal(fitted, a.text) {
+		return a
+	}
+	if final, err := s.transact(ctx, api.Request{DryRun: true, Force: true}, replaceWith(a.state.Text, fitted)); err == nil && final.Plan != nil {
+		plan := *a.Plan
+		plan.After = final.Plan.After
+		a.text, a.Plan = fitted, &plan
+	}
+	return a
+}
+
 // currentPlan updates the result of a plan, which could not count on a vote that has arrived since.
 func (s *session) currentPlan(ctx context.Context, p *api.Plan) *api.Plan {
 	now, err := s.transact(ctx, api.Request{DryRun: true, Force: true}, func(state *api.State) ([]byte, error) { return state.Text, nil })

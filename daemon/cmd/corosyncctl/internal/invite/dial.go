@@ -41,7 +41,10 @@ func (t Token) verify(s tls.ConnectionState) error {
 }
 
 func (t Token) explain(ctx context.Context, err error) error {
-	const advice = "run 'corosyncctl invite' on a member for a new one"
+	advice := "run 'corosyncctl invite' on a member for a new one"
+	if t.ForWitness() {
+		advice = "run 'corosyncctl invite --witness' on a member for a new one"
+	}
 	refused := errors.Is(err, syscall.ECONNREFUSED)
 	switch {
 	case ctx.Err() != nil:

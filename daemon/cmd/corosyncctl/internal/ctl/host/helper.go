@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -42,6 +43,16 @@ func (h Helper) pid() int { return LockHolder(fmt.Sprintf("/run/%s/%[1]s.pid", h
 // Running reports whether the daemon runs, however it was started.
 func (h Helper) Running() bool { return h.pid() != 0 }
 
+func (h Helper) fileState() string { return property(h.Name+".service", "UnitFileState") }
+
+// CheckUnit returns why systemd would not start the daemon.
+func (h Helper) CheckUnit() error {
+	if strings.HasPrefix(h.fileState(), "masked") {
+		return fmt.Errorf("%s.service is masked; run 'systemctl unmask %[1]s'", h.Name)
+	}
+	return nil
+}
+
 // Active reports whether systemd runs the daemon.
 func (h Helper) Active() bool { return property(h.Name+".service", "ActiveState") == "active" }
 
@@ -57,8 +68,8 @@ func (h Helper) systemctl(ctx context.Context, args ...string) error {
 
 // Start enables and starts the daemon, and waits until its tool gets a response. args apply only without systemd.
 func (h Helper) Start(ctx context.Context, args ...string) error {
-	if h.Systemd && property(h.Name+".service", "UnitFileState") != "enabled" {
-		if err := h.systemctl(ctx, "enable", "--no-reload"); err != nil {
+	if h.Systemd && h.fileState() != "enabled" {
+		if err := h.systemctl(ctx, "enable"); err != nil {
 			return err
 		}
 	}
@@ -99,7 +110,11 @@ func (h Helper) launch(ctx context.Context, args []string) error {
 // Stop stops and disables the daemon.
 func (h Helper) Stop(ctx context.Context) error {
 	if h.Systemd {
-		if err := h.systemctl(ctx, "disable", "--no-reload", "--now"); err != nil {
+		err := h.systemctl(ctx, "stop")
+		if err == nil && h.fileState() == "enabled" {
+			err = h.systemctl(ctx, "disable")
+		}
+		if err != nil {
 			return err
 		}
 		_ = h.systemctl(ctx, "reset-failed")

@@ -1,7 +1,9 @@
 package qdevice
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os/exec"
@@ -10,6 +12,8 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/libcorosync-go/conn"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
 )
 
@@ -25,7 +29,7 @@ const (
 func require(pkg string, executables ...string) error {
 	for _, name := range executables {
 		if _, err := exec.LookPath(host.Program(name)); err != nil {
-			return fmt.Errorf("the package %s is not installed: %s is missing", pkg, name)
+			return fmt.Errorf("the package %s is not installed", pkg)
 		}
 	}
 	return nil
@@ -33,22 +37,19 @@ func require(pkg string, executables ...string) error {
 
 func requireNSS() error { return require("libnss3-tools (nss-tools with dnf)", "certutil", "pk12util") }
 
-// CheckNode returns which package a node lacks.
+// CheckNode returns why this node cannot run corosync-qdevice.
 func CheckNode() error {
-	if err := require("corosync-qdevice", "corosync-qdevice", "corosync-qdevice-tool"); err != nil {
-		return err
-	}
-	return requireNSS()
+	return cmp.Or(require("corosync-qdevice", "corosync-qdevice", "corosync-qdevice-tool"), requireNSS(), device().CheckUnit())
 }
 
 // Probe returns why this node cannot connect to a witness.
 func Probe(ctx context.Context, address string) error {
-	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
+	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		name, port, _ := net.SplitHostPort(address)
 		return fmt.Errorf("cannot reach TCP port %s of the witness %s; check the route and the firewalls: %w", port, name, err)
 	}
-	return conn.Close()
+	return c.Close()
 }
 
 func device() host.Helper {
@@ -82,11 +83,22 @@ func Stop(ctx context.Context) error {
 		return err
 	}
 	// It stays registered if it is killed, or if it finds no device in the configuration.
-	if client, err := votequorum.Dial(ctx, votequorum.Options{}); err == nil {
-		_ = client.QdeviceUnregister(ctx, registeredName) // mostly it has done that itself
-		_ = client.Close()
+	if host.DaemonRunning() && !host.Await(ctx, probeTimeout, func() bool { return unregister(ctx) }) {
+		return errors.New("corosync-qdevice has stopped, but is still registered with votequorum")
 	}
 	return nil
+}
+
+// unregister reports whether no device is registered.
+func unregister(ctx context.Context) bool {
+	client, err := votequorum.Dial(ctx, votequorum.Options{})
+	if err != nil {
+		return conn.Code(err) != cserr.TryAgain // the daemon is exiting, or has no votequorum
+	}
+	defer func() { _ = client.Close() }()
+	_ = client.QdeviceUnregister(ctx, registeredName) // mostly it has done that itself
+	info, err := client.Info(ctx, 0)
+	return err == nil && info.Flags&votequorum.QdeviceRegistered == 0
 }
 
 // Forget stops corosync-qdevice, and discards its certificate.

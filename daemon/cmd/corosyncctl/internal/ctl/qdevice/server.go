@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -40,6 +41,9 @@ func FindServer(ctx context.Context) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{daemon: host.FindHelper("corosync-qnetd")}
+	if err := s.daemon.CheckUnit(); err != nil {
+		return nil, err
+	}
 	if serverDatabase.exists() {
 		ca, err := serverDatabase.certificate(ctx, caNickname)
 		if err != nil {
@@ -85,6 +89,20 @@ func (s *Server) Listen(ctx context.Context) (stop func(), err error) {
 
 func ownerFile(cluster string) string { return serverDatabase.path("cluster-" + cluster + ".uuid") }
 
+func owner(cluster string) string {
+	uuid, _ := os.ReadFile(ownerFile(cluster)) // it may be absent
+	return strings.TrimSpace(string(uuid))
+}
+
+// Clusters lists those for which corosyncctl has made this host the witness.
+func Clusters() (names []string) {
+	paths, _ := filepath.Glob(ownerFile("*")) // the pattern is valid
+	for _, path := range paths {
+		names = append(names, strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), "cluster-"), ".uuid"))
+	}
+	return names
+}
+
 // issuedFile is where corosync-qnetd-certutil leaves a certificate, also for pcs, crmsh and pvecm.
 func issuedFile(cluster string) string { return serverDatabase.path("cluster-" + cluster + ".crt") }
 
@@ -99,8 +117,7 @@ type Usage struct {
 
 // Usage looks up the name of a cluster.
 func (s *Server) Usage(ctx context.Context, cluster string) (u Usage, err error) {
-	uuid, _ := os.ReadFile(ownerFile(cluster)) // it may be absent
-	u.UUID = strings.TrimSpace(string(uuid))
+	u.UUID = owner(cluster)
 	if s.Running() {
 		var list string
 		list, err = s.daemon.Ask(ctx, "-l", "-c", cluster)
@@ -129,16 +146,20 @@ func (s *Server) Start(ctx context.Context) (warning string, err error) {
 	if err := cmp.Or(s.daemon.Stop(ctx), s.daemon.Override(ctx, "-f "+serverOptions+" $COROSYNC_QNETD_OPTIONS")); err != nil {
 		return "", err
 	}
-	if err := s.daemon.Start(ctx, strings.Fields(serverOptions)...); err != nil {
-		if s.daemon.Override(ctx, "") == nil && s.Running() {
+	wasRunning := s.Running()
+	if err = s.daemon.Start(ctx, strings.Fields(serverOptions)...); err == nil {
+		err = s.query(ctx)
+	}
+	if err != nil {
+		if errors.Join(s.daemon.Stop(ctx), s.daemon.Override(ctx, "")) == nil && wasRunning {
 			_ = s.daemon.Start(ctx) // as it was found
 		}
 		return "", err
 	}
-	if err = s.query(ctx); err == nil && field(s.status, "TLS") != requiresTLS {
+	if field(s.status, "TLS") != requiresTLS {
 		warning = "COROSYNC_QNETD_OPTIONS lets corosync-qnetd accept clients without a certificate; remove its options -s and -c."
 	}
-	return warning, err
+	return warning, nil
 }
 
 // Systemd reports whether the server has a unit.
@@ -176,6 +197,11 @@ func (s *Server) Sign(ctx context.Context, cluster, uuid string, request []byte)
 	out, _ := host.Run(ctx, "corosync-qnetd-certutil", "-s", "-c", path, "-n", cluster) // its exit code ignores that of certutil
 	if issued, _ = os.ReadFile(issuedFile(cluster)); len(issued) == 0 {
 		return nil, nil, fmt.Errorf("corosync-qnetd-certutil has issued no certificate:\n%s", out)
+	}
+	for _, name := range Clusters() {
+		if name != cluster && owner(name) == uuid { // it has been renamed
+			_, _ = os.Remove(issuedFile(name)), os.Remove(ownerFile(name))
+		}
 	}
 	return authority.Raw, issued, nil
 }
