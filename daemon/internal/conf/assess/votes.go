@@ -8,7 +8,6 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
-	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
 )
 
 func (a *assessor) votes(keys *icmap.Map) {
@@ -28,20 +27,7 @@ func (a *assessor) votes(keys *icmap.Map) {
 		a.risk(api.RiskOverlap, "%s may have quorum too, and run the services that these votes would let continue here; "+
 			"make sure that the absent nodes are powered off", a.absent(a.running))
 	}
-	if name, _ := editor.Get(a.base.text, "totem.cluster_name"); keys.Has(api.WitnessKey) && a.daemon.Keys().Has(api.WitnessKey) {
-		if next, _ := editor.Get(a.file.text, "totem.cluster_name"); next != name {
-			a.risk(api.RiskQuorum, "the certificate is for the old name, so each node would lose the vote of the witness when it restarts; "+
-				"run 'corosyncctl witness remove' first, and add it again after the last restart")
-		}
-	}
-	if added := a.newFormerNodes(); added != "" {
-		a.risk(api.RiskOverlap, "if %s still runs and reaches the witness, that gives the members no vote, and they lose quorum; "+
-			"make sure that it is powered off", added)
-	}
-	if freed := a.freedNodes(); freed != "" {
-		a.risk(api.RiskOverlap, "%s: removed while absent, and could get quorum from the present witness after this change; "+
-			"make sure that corosync.conf is deleted there", freed)
-	}
+	a.witness()
 	if breaksDevice(a.Next, keys) && !breaksDevice(a.running, a.daemon.Keys()) {
 		a.risk(api.RiskQuorum, "corosync-qdevice would exit, because its algorithm ffsplit needs quorum.device.votes: 1, and one vote for each node")
 	}
@@ -61,23 +47,6 @@ func (a *assessor) gainsMajority() bool {
 		}
 	}
 	return false
-}
-
-// freedNodes names those of api.FormerNodesKey that the witness would no longer hold back.
-func (a *assessor) freedNodes() string {
-	return strings.Join(slices.DeleteFunc(formerNodes(a.base), func(name string) bool {
-		return a.Next.Quorum.Device != "" && slices.Contains(formerNodes(a.file), name) ||
-			slices.ContainsFunc(a.Next.Nodes, func(n config.Node) bool { return n.Name == name })
-	}), ", ")
-}
-
-func (a *assessor) newFormerNodes() string {
-	return strings.Join(slices.DeleteFunc(formerNodes(a.file), func(name string) bool { return slices.Contains(formerNodes(a.base), name) }), ", ")
-}
-
-func formerNodes(f *File) []string {
-	list, _ := editor.Get(f.text, api.FormerNodesKey)
-	return strings.Fields(list)
 }
 
 // IsFFSplit reports whether a configuration has corosync-qdevice with its default algorithm.

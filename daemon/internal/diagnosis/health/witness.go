@@ -34,16 +34,21 @@ func examineWitness(cfg *config.Config, db *icmap.Map, report *api.WitnessReport
 			"The witness refuses a node that connects with an expired certificate, and the cluster then lacks its vote.", advice})
 	}
 	const id = "witness-incomplete"
+	former, _ := db.GetString(api.FormerNodesKey)
 	even := len(cfg.Nodes)%2 == 0 && !slices.ContainsFunc(cfg.Nodes, func(n config.Node) bool { return n.Votes != 1 })
 	switch {
 	case !managed:
 	case report.Error != "":
 		what := strings.NewReplacer("\n", "; ", "|", "/").Replace(report.Error)
 		list = append(list, finding{id, what, "The node cannot get the vote of the witness.", repeatInvitation})
+	case former != "":
+		list = append(list, finding{id, former + ": removed while absent",
+			"If such a node starts with its old file, the witness gives the members no vote at the next failure.",
+			"Delete corosync.conf there, and run corosyncctl config unset " + api.FormerNodesKey + " --accept overlap. Or let it join again."})
 	case even && !voting:
 		list = append(list, finding{id, "the witness has no vote, although the number of nodes is even",
 			"After an even split, neither partition is quorate.", repeatInvitation})
-	case len(cfg.Nodes)%2 == 1 && voting && !db.Has(api.FormerNodesKey):
+	case len(cfg.Nodes)%2 == 1 && voting:
 		list = append(list, finding{id, "the witness has a vote, although the number of nodes is odd",
 			"That raises the quorum, so a failure of the witness counts like that of a node.", repeatInvitation})
 	}

@@ -31,6 +31,15 @@ type witnessReport struct {
 	Nodes []witnessNode `json:"nodes,omitempty"`
 }
 
+// report describes a witness that has just joined.
+func (w witness) report() *witnessReport {
+	r := &witnessReport{witness: w}
+	if w.Voting {
+		r.Votes = 1
+	}
+	return r
+}
+
 type witnessNode struct {
 	Name  string `json:"name"`
 	State string `json:"state"`
@@ -178,7 +187,9 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 	if err := s.onMembers(ctx, api.WitnessTask{Action: api.WitnessPing}); err != nil {
 		return err
 	}
-	deletion := func(state *api.State) ([]byte, error) { return withoutWitness(state.Text, state.Fences) }
+	deletion := func(state *api.State) ([]byte, error) { // beside two_node, an absent node would get the vote of the witness
+		return withoutWitness(state.Text, state.Fences && !slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return !n.Member }))
+	}
 	r := s.stepRequest("remove the witness")
 	r.DryRun = true
 	a, err := s.transact(ctx, r, deletion)

@@ -99,17 +99,20 @@ func (s *session) checkWitnessHost(ctx context.Context, w witness) (attempt, err
 	if err := s.onMembers(ctx, task); err != nil || w.Host == "" {
 		return attempt{}, err
 	}
-	// The change takes steps without the vote, so a new identity is no risk here.
-	w.ID = cmp.Or(witnessOf(state.Text).ID, "new")
+	w.ID = "new"
 	r := s.stepRequest("add the witness")
 	r.DryRun = true
-	return s.transact(ctx, r, func(state *api.State) ([]byte, error) {
-		text, err := withWitness(state.Text, w)
-		if err != nil {
-			return nil, err
-		}
-		return fitWitness(text)
-	})
+	first, err := s.transact(ctx, r, func(state *api.State) ([]byte, error) { return withWitness(state.Text, w) })
+	if err != nil {
+		return first, err
+	}
+	// These risks are those of a change in one step.
+	r.Accept = append(r.Accept, api.RiskOverlap, api.RiskQuorum)
+	whole, err := s.transact(ctx, r, func(*api.State) ([]byte, error) { return fitWitness(first.text) })
+	if err == nil && whole.Plan != nil {
+		whole.Plan.Risks = without(whole.Plan.Risks, r.Accept...)
+	}
+	return whole, err
 }
 
 // admitWitness is the inviter's side of one attempt of a witness to join.
@@ -152,10 +155,7 @@ func (a *admission) admitWitness(ctx context.Context) error {
 		return fail(api.Uncertain, "on the inviting node: %v", err)
 	}
 	result := &witnessMessage{witness: witnessOf(state.Text), Cluster: offer.Cluster}
-	if planned.Plan != nil {
-		planned.Plan.Risks = without(planned.Plan.Risks, inherentRisks...)
-	}
-	a.report.Witness = &witnessReport{witness: result.witness}
+	a.report.Witness = result.report()
 	a.send(message{Step: stepServing, Witness: result, Plan: a.currentPlan(ctx, planned.Plan)})
 	return nil
 }

@@ -90,7 +90,7 @@ func (c *candidate) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.report.Witness, c.report.Plan = &witnessReport{witness: done.Witness.witness}, done.Plan
+	c.report.Witness, c.report.Plan = done.Witness.report(), done.Plan
 	if done.Plan != nil {
 		c.print(planText(done.Plan))
 	}
@@ -176,8 +176,8 @@ func (c *candidate) checkName(ctx context.Context, offer *witnessMessage) error 
 	case usage.Connected && (!same || offer.Current == ""): // a clone of a cluster has its UUID
 		return fail(api.Refused, "this witness already serves another cluster with the name %q; %s", offer.Cluster, advice)
 	case usage.Known && !same:
-		return c.weigh(risk(api.RiskIdentity, "this witness was set up for another cluster with the name %q, and could vote for only one of "+
-			"the two; unless that one will never use it again, %s", offer.Cluster, advice))
+		return c.weigh(risk(api.RiskIdentity, "this witness was set up for a cluster with the name %q, and can serve only one; "+
+			"unless that was this cluster, or will never use it again, %s", offer.Cluster, advice))
 	}
 	return nil
 }
