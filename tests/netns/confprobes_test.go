@@ -158,6 +158,9 @@ func confTransportProbes() []confProbe {
 		{key: "nodelist.node.pending", value: "remove", means: confMeans{"": "absent", "remove": "stored"}, see: func(l *confLab) string {
 			return confChoose(len(l.cmap("nodelist.node.0.pending")) > 0, "stored", "absent")
 		}},
+		confLabel("nodelist.node.site", "nodelist.node.0.site"), confLabel("quorum.device.site", "quorum.device.site"),
+		// tests/ctl has the effects of these two.
+		confLabel("quorum.device.witness", "quorum.device.witness"), confLabel("quorum.device.former_nodes", "quorum.device.former_nodes"),
 		{key: "totem.cluster_name", on: udp, value: "lac", means: confMeans{"": group, "lac": "239.192.2.215"}, see: (*confLab).group},
 		{key: "totem.transport", value: UDPU, see: func(l *confLab) string { return confChoose(len(l.cmap("stats.knet.")) > 0, Knet, UDPU) }},
 		{key: "totem.ip_version", on: named(UDPU), value: "ipv4", means: confMeans{"ipv6-4": "ipv6"}, see: (*confLab).family},
@@ -375,4 +378,11 @@ func confLoggingProbes() []confProbe {
 		{key: "logging.function_name", value: "on", see: confLogFormat(KV{Key: "on", Value: `\] \S+ ` + line}, KV{Key: "off", Value: `\] ` + line})},
 		{key: "logging.blackbox", value: "off", see: (*confLab).hasBlackbox},
 	}
+}
+
+// confLabel probes a key that the daemon keeps for the tools.
+func confLabel(key, stored string) confProbe {
+	return confProbe{key: key, value: "east", means: confMeans{"": "absent", "east": "stored"}, see: func(l *confLab) string {
+		return confChoose(len(l.cmap(stored)) > 0, "stored", "absent")
+	}}
 }
