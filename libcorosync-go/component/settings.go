@@ -130,7 +130,7 @@ func (c *settings) recoveryTime(ctx context.Context) time.Duration {
 
 // arbitrationTime is how long a quorum device or provider may delay a new ring.
 func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
-	const defaultSync, defaultPoll, defaultProvider = 30000, 10000, 2000
+	const defaultSync, defaultTimeout, defaultProvider = 30000, 10000, 2000
 	var timeout uint32
 	if c.externalProvider(ctx) {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"provider_timeout")
@@ -139,8 +139,9 @@ func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.sync_timeout")
 		timeout = cmp.Or(timeout, defaultSync)
 		if server, _ := c.has(ctx, keyQuorum+"device.net.host"); server {
-			poll, _ := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.timeout")
-			return serverWait(time.Duration(cmp.Or(poll, defaultPoll))*time.Millisecond, time.Duration(timeout)*time.Millisecond, c.recoveryTime(ctx))
+			silence, _ := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.timeout")
+			poll := time.Duration(cmp.Or(silence, defaultTimeout)) * time.Millisecond / 2 // the interval of corosync-qdevice
+			return serverWait(poll, time.Duration(timeout)*time.Millisecond, c.recoveryTime(ctx))
 		}
 	}
 	return time.Duration(timeout) * time.Millisecond
