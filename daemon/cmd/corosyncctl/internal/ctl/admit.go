@@ -80,12 +80,9 @@ func (s *session) serve(ctx context.Context, inv *invitation) error {
 }
 
 func (a *admission) run(ctx context.Context) error {
-	hello, err := a.expect(ctx, stepHello)
+	hello, err := a.expectHello(ctx)
 	if err != nil {
 		return err
-	}
-	if len(hello.Claim) == 0 || uint(len(a.claims)) == a.count && !a.claimedBy(hello.Claim) {
-		return invite.ErrInvalid
 	}
 	if err := a.negotiate(ctx); err != nil {
 		return err
@@ -104,14 +101,29 @@ func (a *admission) run(ctx context.Context) error {
 	return a.complete(context.WithoutCancel(ctx))
 }
 
+// expectHello refuses a further machine once the invited number has claimed the invitation.
+func (a *admission) expectHello(ctx context.Context) (message, error) {
+	hello, err := a.expect(ctx, stepHello)
+	if err == nil && (len(hello.Claim) == 0 || uint(len(a.claims)) == a.count && !a.claimedBy(hello.Claim)) {
+		err = invite.ErrInvalid
+	}
+	return hello, err
+}
+
+// invitedState returns the state of the cluster that the invitation is for.
+func (a *admission) invitedState(ctx context.Context) (*api.State, error) {
+	state, err := a.derive(ctx, &api.Request{}, nil)
+	if err == nil && clusterOf(state.Text) != a.cluster {
+		return nil, fail(api.Refused, "%v: the inviting node is in another cluster now", invite.ErrInvalid)
+	}
+	return state, err
+}
+
 // negotiate agrees on the node's entry, and adds it to the nodelist.
 func (a *admission) negotiate(ctx context.Context) error {
-	state, err := a.derive(ctx, &api.Request{}, nil)
+	state, err := a.invitedState(ctx)
 	if err != nil {
 		return err
-	}
-	if clusterOf(state.Text) != a.cluster {
-		return fail(api.Refused, "%v: the inviting node is in another cluster now", invite.ErrInvalid)
 	}
 	cfg, err := load(state.Text, nil)
 	if err != nil {

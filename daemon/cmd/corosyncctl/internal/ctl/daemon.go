@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -139,6 +140,16 @@ func (s *session) awaitState(ctx context.Context, timeout time.Duration, late er
 
 func isMember(state *api.State, id uint32) bool {
 	return slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return n.ID == id && n.Member })
+}
+
+// absentNodes names the listed nodes that are not members.
+func absentNodes(state *api.State) (names []string) {
+	for _, n := range state.Nodes {
+		if !n.Member {
+			names = append(names, cmp.Or(n.Name, fmt.Sprint("node ", n.ID)))
+		}
+	}
+	return names
 }
 
 func hasPeers(state *api.State) bool {

@@ -9,7 +9,6 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
-	"slices"
 	"syscall"
 	"time"
 
@@ -158,7 +157,7 @@ func (s *session) checkInviter(ctx context.Context) (*config.Config, error) {
 	}
 	res, err := s.call(ctx, api.Request{Op: api.OpChange, Base: state.Digest, Text: state.Text, DryRun: true, Force: true})
 	if err == nil && res.Outcome == api.Refused {
-		if !slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return !n.Member }) {
+		if len(absentNodes(state)) == 0 {
 			return nil, responseError(res)
 		}
 		s.note("Warning: only a node that is already listed can join now: %v", responseError(res))

@@ -40,15 +40,20 @@ func checkHost() error {
 	return nil
 }
 
+func lockSetup() (release func(), err error) {
+	if release, err = host.Lock(runDir+"/setup", unix.F_WRLCK); errors.Is(err, unix.EAGAIN) {
+		return nil, fail(api.Busy, "another init or join is running on this node")
+	}
+	return release, err
+}
+
 // beginSetup inspects the node. The caller must call release.
 func (s *session) beginSetup(ctx context.Context) (*setup, error) {
 	if err := checkHost(); err != nil {
 		return nil, err
 	}
-	release, err := host.Lock(runDir+"/setup", unix.F_WRLCK)
-	if errors.Is(err, unix.EAGAIN) {
-		return nil, fail(api.Busy, "another init or join is running on this node")
-	} else if err != nil {
+	release, err := lockSetup()
+	if err != nil {
 		return nil, err
 	}
 	u := &setup{session: s, services: host.FindServices(), release: release}

@@ -188,7 +188,7 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 		return err
 	}
 	deletion := func(state *api.State) ([]byte, error) { // beside two_node, an absent node would get the vote of the witness
-		return withoutWitness(state.Text, state.Fences && !slices.ContainsFunc(state.Nodes, func(n api.Node) bool { return !n.Member }))
+		return withoutWitness(state.Text, state.Fences && len(absentNodes(state)) == 0)
 	}
 	r := s.stepRequest("remove the witness")
 	r.DryRun = true

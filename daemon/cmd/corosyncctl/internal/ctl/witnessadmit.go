@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
-	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/invite"
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
@@ -34,12 +33,7 @@ func witnessObstacle(state *api.State) error {
 	if err != nil {
 		return err
 	}
-	var absent []string
-	for _, n := range state.Nodes {
-		if !n.Member {
-			absent = append(absent, cmp.Or(n.Name, fmt.Sprint("node ", n.ID)))
-		}
-	}
+	absent := absentNodes(state)
 	switch w, t := witnessOf(text), count(text); {
 	case cfg.Quorum.Provider != config.Votequorum:
 		return fail(api.Refused, "a witness needs quorum.provider: %s; set that, and restart each node", config.Votequorum)
@@ -117,12 +111,9 @@ func (s *session) checkWitnessHost(ctx context.Context, w witness) (attempt, err
 
 // admitWitness is the inviter's side of one attempt of a witness to join.
 func (a *admission) admitWitness(ctx context.Context) error {
-	hello, err := a.expect(ctx, stepHello)
+	hello, err := a.expectHello(ctx)
 	if err != nil {
 		return err
-	}
-	if len(hello.Claim) == 0 || len(a.claims) > 0 && !a.claimedBy(hello.Claim) {
-		return invite.ErrInvalid
 	}
 	offer, err := a.offerToWitness(ctx)
 	if err != nil {
@@ -162,12 +153,9 @@ func (a *admission) admitWitness(ctx context.Context) error {
 
 // offerToWitness describes the cluster, without its configuration.
 func (a *admission) offerToWitness(ctx context.Context) (*witnessMessage, error) {
-	state, err := a.derive(ctx, &api.Request{}, nil)
+	state, err := a.invitedState(ctx)
 	if err != nil {
 		return nil, err
-	}
-	if clusterOf(state.Text) != a.cluster {
-		return nil, fail(api.Refused, "%v: the inviting node is in another cluster now", invite.ErrInvalid)
 	}
 	offer := &witnessMessage{Cluster: value(state.Text, clusterNameKey), UUID: value(state.Text, api.UUIDKey), Current: witnessOf(state.Text).ID}
 	for _, n := range nodesOf(state.Text) {

@@ -135,12 +135,7 @@ func fitWitness(text []byte) ([]byte, error) {
 
 // noteFormerNode maintains api.FormerNodesKey before a node is deleted. A pending one was present while it became so.
 func noteFormerNode(state *api.State, id uint32) ([]byte, error) {
-	text, members := state.Text, 0
-	for _, n := range state.Nodes {
-		if n.Member {
-			members++
-		}
-	}
+	text, members := state.Text, len(state.Nodes)-len(absentNodes(state))
 	w, former := witnessOf(text), value(text, api.FormerNodesKey)
 	n, listed := nodeWithID(text, id)
 	if !w.Managed || !w.Voting || !listed || isMember(state, id) || pending(text, id) != "" || 2*members > len(state.Nodes) && former == "" {

@@ -8,8 +8,6 @@ import (
 	"os"
 	"slices"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/qdevice"
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/invite"
@@ -35,10 +33,8 @@ func (s *session) joinAsWitness(ctx context.Context, token invite.Token) error {
 	case os.Geteuid() != 0:
 		return errNotRoot
 	}
-	release, err := host.Lock(runDir+"/setup", unix.F_WRLCK)
-	if errors.Is(err, unix.EAGAIN) {
-		return fail(api.Busy, "another init or join is running on this host")
-	} else if err != nil {
+	release, err := lockSetup()
+	if err != nil {
 		return err
 	}
 	defer release()

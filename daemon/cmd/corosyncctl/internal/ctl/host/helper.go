@@ -99,12 +99,7 @@ func (h Helper) launch(ctx context.Context, args []string) error {
 	}
 	_ = h.systemctl(ctx, "reset-failed") // as in Services.start
 	// The default mode would cancel a stop of corosync that is under way.
-	err := h.systemctl(ctx, "start", "--job-mode=fail")
-	if err != nil {
-		log, _ := run(ctx, "journalctl", "--unit", h.Name+".service", "--lines", "8", "--output", "cat")
-		err = fmt.Errorf("%w\n%s", err, log)
-	}
-	return err
+	return withLog(ctx, h.Name+".service", h.systemctl(ctx, "start", "--job-mode=fail"))
 }
 
 // Stop stops and disables the daemon.

@@ -117,11 +117,16 @@ func (s *Services) start() error {
 		return err
 	}
 	_ = systemctl("reset-failed", corosyncUnit) // clears the limit on the rate of starts; fails if the unit is not loaded
-	if err := systemctl("start", corosyncUnit); err != nil {
-		log, _ := run(context.Background(), "journalctl", "--unit", corosyncUnit, "--lines", "8", "--output", "cat")
-		return fmt.Errorf("%w\n%s", err, log)
+	return withLog(context.Background(), corosyncUnit, systemctl("start", corosyncUnit))
+}
+
+// withLog adds the end of a unit's log to the error of its start.
+func withLog(ctx context.Context, unit string, err error) error {
+	if err == nil {
+		return nil
 	}
-	return nil
+	log, _ := run(ctx, "journalctl", "--unit", unit, "--lines", "8", "--output", "cat")
+	return fmt.Errorf("%w\n%s", err, log)
 }
 
 // Enable starts the daemon at each boot, if it has a unit.
