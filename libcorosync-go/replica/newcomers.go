@@ -10,6 +10,9 @@ func (e *election) withoutNewcomers() *election {
 	if !e.all(has(flagIncumbents)) { // all members must reach the same result
 		return e
 	}
+	if e.any(has(flagOverruled)) && e.any(func(r *report) bool { return r.copy.number > 0 && !r.is(flagOverruled) }) {
+		e = e.excluding(func(_ uint64, r *report) bool { return r.is(flagOverruled) })
+	}
 	tried := map[uint64]bool{}
 	for _, witness := range e.reports {
 		last := witness.record.Last
@@ -48,7 +51,21 @@ func (e *election) outranks(claimants *election) bool {
 	serving := running.only(func(r *report) bool { return r.established == r.ring || r.established == r.previous }).hasMostOf(last)
 	return claimants.all(func(r *report) bool {
 		removed, forced := !slices.Contains(e.known.Holders, r.member.Node), r.record.Last.Number > last.Number+forceLead/2
-		return r.is(flagMoved) || removed || serving && !forced
+		outnumbered := e.known.Highest() > r.record.Last.Number // by an interrupted round, which has made it a holder again
+		return r.is(flagMoved) || removed || outnumbered || serving && !forced
+	})
+}
+
+// overrules reports whether the plan sets aside a member's latest session in favour of an earlier one.
+func (p *plan) overrules(own Session) bool {
+	return own.Number > 0 && own.Number >= p.record.Last.Number && !p.record.has(own) && !slices.Contains(p.best.lineage(), own.ID)
+}
+
+// needsSilent reports that the latest session may be a newcomer's, and that the members without a report may be able to show it.
+func (e *election) needsSilent() bool {
+	return e.any(func(r *report) bool {
+		strangers := without(e.silent, r.record.Holders)
+		return r.record.Last.ID == e.known.Last.ID && len(r.record.Holders) > 0 && len(strangers) > 0
 	})
 }
 

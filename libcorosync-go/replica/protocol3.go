@@ -97,6 +97,7 @@ func (m protocol3) report() *report {
 		flagIf(m.consulted && m.gated == m.ring && len(m.ringNodes) == 1 && len(m.configured) == 2, flagSurvivor)
 	r.succession = m.succession
 	r.flags |= flagIf(m.contested, flagContested) | flagIf(m.succession.Highest() > 0, flagSuccession)
+	r.flags |= flagIf(v.record.Overruled != 0 && v.record.Overruled == m.loggedSession, flagOverruled)
 	if !m.options.Ephemeral && len(m.lineage) > recentLineage {
 		r.older, r.flags = m.lineage[:len(m.lineage)-recentLineage], r.flags|flagLongLineage
 	}

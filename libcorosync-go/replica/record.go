@@ -40,6 +40,8 @@ type Record struct {
 	Node    uint32 `json:"node,omitempty"`
 	// Damaged says that the log may lack changes that the node has confirmed.
 	Damaged bool `json:"damaged,omitempty"`
+	// Overruled is the ID of a session that has lost against an earlier one. A copy of it no longer counts.
+	Overruled uint64 `json:"overruled,omitempty"`
 }
 
 // Highest returns the highest session number in the record, and 0 for a blank one.

@@ -61,6 +61,7 @@ const (
 	flagIncumbents  // the member applies election.withoutNewcomers
 	flagContested   // see Machine.Contested
 	flagSuccession  // the report includes succession
+	flagOverruled   // see Record.Overruled
 )
 
 func flagIf(condition bool, f reportFlags) reportFlags {

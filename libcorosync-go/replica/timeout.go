@@ -72,7 +72,7 @@ func (m *Machine) skipSuspects() {
 			return
 		}
 	}
-	if m.skipping = (protocol3{m}).makePlan().lenient; m.skipping {
+	if m.skipping = (protocol3{m}).makePlan().lenient && !m.election().needsSilent(); m.skipping {
 		m.host.Send(appendList(message(kindSkip, m.nonce), silent))
 	}
 }

@@ -1,5 +1,7 @@
 package replica
 
+import "cmp"
+
 // voting is the voting record of a member with a [Store]. The member decides by its copy in memory, so that only its own
 // acceptance of a session waits for its disk.
 type voting struct {
@@ -35,6 +37,7 @@ func (v *voting) expect(completion func(loaded Record)) {
 // merge takes the sessions of another record, and keeps what describes this node.
 func (v *voting) merge(r Record) {
 	r.Cluster, r.UUID, r.Node, r.Damaged = v.record.Cluster, v.record.UUID, v.record.Node, v.record.Damaged
+	r.Overruled = cmp.Or(v.record.Overruled, r.Overruled)
 	v.record = r
 }
 
@@ -75,6 +78,9 @@ func (m protocol3) joining() {
 }
 
 func (m protocol3) writeRecord(r Record) {
+	if own := &m.voting.record; !m.options.Ephemeral && !m.active && m.plan.overrules(own.Last) {
+		own.Overruled = m.loggedSession // the copy outlasts the record that explains it, until the transfer is complete
+	}
 	m.voting.merge(r)
 	m.saveRecord()
 }
