@@ -55,6 +55,7 @@ func (n *Node) startConfigSync() {
 		Foreign: reader.File != config.DefaultPath, Random: n.env.Rand.Uint32, Wall: n.wall, Kept: e.Kept, FencingGap: e.FencingGap,
 		FenceService: func() bool { return n.db.Has(ipcmsg.FenceKey) }, Witness: e.Witness,
 	})
+	n.router.WatchQuorum(func(service.QuorumState) { n.configSync.QuorumChanged() })
 	if t, ok := n.transport.(*knet.Transport); ok {
 		t.SetNotices(n.configSync)
 	}

@@ -300,3 +300,36 @@ func TestRemovedNodeGetsNoVote(t *testing.T) {
 	c.awaitConf(1, "former_nodes", false)
 	c.ctl(1, done, "witness remove")
 }
+
+// The witness remembers neither revisions nor nodelists.
+func TestOneHalfChangesTheConfiguration(t *testing.T) {
+	const witness = 4
+	c := newWitnessMachines(t, 4, 2)
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	alone := func(id int) { c.eventually(id, "corosync-quorumtool -s | grep 'Total votes: *2'") }
+	c.stop(2)
+	alone(1)
+	c.ctl(1, done, "config set node.n1.site=north")
+	c.ctl(3, needsForce, c.invite(1), `\[overlap\] n2: down, and could get quorum from the witness`)
+	c.hasNothing(3)
+
+	c.stop(1)
+	c.sh(2, done, "corosync")
+	alone(2)
+	c.ctl(2, needsForce, "config set node.n2.site=south", `\[overlap\] the absent nodes may have changed`)
+	c.ctl(2, needsForce, "key rotate", `\[overlap\] the absent nodes may have changed`)
+	c.sh(1, done, "corosync")
+	c.agree(3, 2, 1, 2)
+	c.eventually(2, "corosyncctl witness status")
+
+	c.Partition([]int{1, witness}, []int{2}) // the vote then moves between two running nodes
+	alone(1)
+	c.eventually(2, "corosync-quorumtool -s | grep 'Quorate: *No'")
+	c.ctl(1, done, "config set node.n2.site=south")
+	c.Partition([]int{1}, []int{2, witness})
+	alone(2)
+	c.ctl(2, needsForce, "config set node.n2.site=west", `\[overlap\] the absent nodes may have changed`)
+	c.Heal()
+	c.agree(3, 2, 1, 2)
+	c.ctl(2, done, "config show", "site: north", "site: south")
+}

@@ -34,7 +34,24 @@ func (a *assessor) witness() {
 		a.risk(api.RiskQuorum, "the certificate is for the old name, so each node would lose the vote of the witness when it restarts; "+
 			"run 'corosyncctl witness remove' first, and add it again after the last restart")
 	}
+	if votes && managed && a.outgrowsAbsentHalf() {
+		a.risk(api.RiskOverlap, "%s: down, and could get quorum from the witness with the old nodelist, once the members no longer need its vote; "+
+			"start or remove that first", a.absent(a.running))
+	}
 	a.formerNodes()
+}
+
+// outgrowsAbsentHalf reports a new node while half of the others are absent.
+func (a *assessor) outgrowsAbsentHalf() bool {
+	var surplus int64 // of the members' votes
+	for i := range a.running.Nodes {
+		if n := &a.running.Nodes[i]; a.isMember(n.NodeID) {
+			surplus += int64(n.Votes)
+		} else {
+			surplus -= int64(n.Votes)
+		}
+	}
+	return surplus <= 0 && slices.ContainsFunc(a.Next.Nodes, func(n config.Node) bool { return Find(a.running, n.NodeID) == nil })
 }
 
 // formerNodes follows api.FormerNodesKey.

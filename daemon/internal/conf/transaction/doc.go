@@ -10,7 +10,7 @@
 //	veto.go       denies quorum to a node or ring whose votes are out of date
 //	notice.go     tells a node outside the ring that its revision is superseded
 //	isolate.go    keeps a node with an old nodelist from displacing members
-//	witness.go    runs a task for the witness on all members
+//	witness.go    runs a task for the witness on all members; finds changes that rest on its vote
 //	transport.go  the settings and keys that the transport uses; seal.go transfers a new key
 //
 // A [Sync] runs on the event loop, and leaves all file access and name resolution to Env.Offload.

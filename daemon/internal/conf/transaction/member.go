@@ -110,6 +110,11 @@ func (s *Sync) assess(t *transaction, in *inspection) report {
 		ConfigVersion: s.env.Config().Totem.ConfigVersion, Running: f.digest, OnDisk: in.onDisk, Key: in.key,
 		Services: a.AddedServices,
 	}
+	if s.mayMissChanges() {
+		const text = "the absent nodes may have changed the configuration while they had the vote of the quorum device, and one of the two " +
+			"changes would be lost; start them first, unless they are gone for good"
+		c.Plan.Risks = append(c.Plan.Risks, api.Finding{Kind: api.RiskOverlap, Text: text})
+	}
 	if t.private = in.private; t.private != nil {
 		c.PublicKey = t.private.PublicKey().Bytes()
 	} else if a.Next != nil {

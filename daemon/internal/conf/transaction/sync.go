@@ -160,6 +160,7 @@ func (s *Sync) load() {
 		if s.enabled, s.latest, s.loading = enabled, latest, false; !s.opened {
 			s.record, s.recordErr = record, err
 		}
+		s.QuorumChanged() // a live upgrade reports none
 		s.recover()
 		s.tick()
 	})

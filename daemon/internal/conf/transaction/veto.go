@@ -15,6 +15,7 @@ type standing struct {
 	opinions  map[totem.NodeID]opinion // in this ring
 	undecided bool                     // see opinion
 	vetoed    bool                     // as votequorum knows it
+	unbroken  bool                     // the node has had quorum ever since it was among most nodes
 	since     clock.Instant            // of the notice that has superseded the file; 0 if it is to be reported at once
 }
 
