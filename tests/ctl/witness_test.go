@@ -301,21 +301,26 @@ func TestRemovedNodeGetsNoVote(t *testing.T) {
 	c.ctl(1, done, "witness remove")
 }
 
+// awaitAlone waits until a node has quorum in a ring of its own.
+func (c cluster) awaitAlone(id int) {
+	c.t.Helper()
+	c.eventually(id, "corosync-quorumtool -s | grep -cE 'Nodes: *1$|Quorate: *Yes' | grep -x 2")
+}
+
 // The witness remembers neither revisions nor nodelists.
 func TestOneHalfChangesTheConfiguration(t *testing.T) {
 	const witness = 4
 	c := newWitnessMachines(t, 4, 2)
 	c.ctl(witness, done, c.invite(1, "--witness"))
-	alone := func(id int) { c.eventually(id, "corosync-quorumtool -s | grep 'Total votes: *2'") }
 	c.stop(2)
-	alone(1)
+	c.awaitAlone(1)
 	c.ctl(1, done, "config set node.n1.site=north")
 	c.ctl(3, needsForce, c.invite(1), `\[overlap\] n2: down, and could get quorum from the witness`)
 	c.hasNothing(3)
 
 	c.stop(1)
 	c.sh(2, done, "corosync")
-	alone(2)
+	c.awaitAlone(2)
 	c.ctl(2, needsForce, "config set node.n2.site=south", `\[overlap\] the absent nodes may have changed`)
 	c.ctl(2, needsForce, "key rotate", `\[overlap\] the absent nodes may have changed`)
 	c.sh(1, done, "corosync")
@@ -323,13 +328,33 @@ func TestOneHalfChangesTheConfiguration(t *testing.T) {
 	c.eventually(2, "corosyncctl witness status")
 
 	c.Partition([]int{1, witness}, []int{2}) // the vote then moves between two running nodes
-	alone(1)
+	c.awaitAlone(1)
 	c.eventually(2, "corosync-quorumtool -s | grep 'Quorate: *No'")
 	c.ctl(1, done, "config set node.n2.site=south")
 	c.Partition([]int{1}, []int{2, witness})
-	alone(2)
+	c.awaitAlone(2)
 	c.ctl(2, needsForce, "config set node.n2.site=west", `\[overlap\] the absent nodes may have changed`)
 	c.Heal()
 	c.agree(3, 2, 1, 2)
 	c.ctl(2, done, "config show", "site: north", "site: south")
+}
+
+// The second node goes from a ring of both to a ring of its own, with the vote.
+func TestPausedNodeMissesTheOtherHalf(t *testing.T) {
+	const witness = 3
+	c := newWitnessMachines(t, 3, 2)
+	c.ctl(1, done, "kv enable")
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.ctl(2, done, "kv put old 1")
+	c.sh(2, done, "kill -STOP -1") // reaches the node's PID namespace only
+	c.awaitAlone(1)
+	c.ctl(1, done, "config set node.n1.site=north")
+	c.ctl(1, done, "kv put new 1")
+	c.stop(1)
+	c.sh(2, done, "kill -CONT -1")
+	c.awaitAlone(2)
+	c.ctl(2, needsForce, "config set node.n2.site=south", `\[overlap\] the absent nodes may have changed`)
+	c.eventually(2, "corosyncctl status | grep 'corosync_kv.*wait'")
+	c.sh(1, done, "corosync")
+	c.eventually(2, "corosyncctl kv get new")
 }

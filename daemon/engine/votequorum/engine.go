@@ -141,6 +141,7 @@ type Engine struct {
 	waitForPoll  bool `handover:"waitForPoll"`
 
 	regainAt clock.Instant `handover:"-"` // see leftoverTime
+	lapse    lapse         `handover:"-"`
 	// pollUnannounced is set while the other members have an outdated vote of this node's quorum device.
 	pollUnannounced bool `handover:"-"`
 

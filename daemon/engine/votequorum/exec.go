@@ -56,6 +56,7 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 		// This message may have waited through a membership change, and would restore a vote that the device has withdrawn.
 		const polled = ipcmsg.VotequorumNodeQdeviceAlive | ipcmsg.VotequorumNodeQdeviceCastVote
 		e.pollUnannounced = m.Flags&polled != n.flags&polled
+		e.lapse.recent = e.lapse.recent && (e.syncing || e.pollUnannounced)
 		const current = polled | ipcmsg.VotequorumNodeQdeviceRegistered
 		m.Flags = m.Flags&^current | n.flags&current
 	}

@@ -282,12 +282,14 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	}
 	if ring := (totem.RingID{Rep: totem.NodeID(m.RingID.NodeID), Seq: m.RingID.Seq}); ring != e.ring {
 		e.log.Debugf("Received poll ring id (%v) != last sync ring id (%v). Ignoring poll call.", ring, e.ring)
+		e.lapse.recent = e.lapse.recent || e.syncing && !m.CastVote
 		return cserr.MessageError
 	}
 	if res != cserr.OK {
 		return res
 	}
 	old := e.us.flags
+	m.CastVote = e.admitVote(e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote), m.CastVote)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive, true)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, m.CastVote)
 	if e.us.flags == old && e.pollUnannounced {

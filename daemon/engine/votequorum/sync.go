@@ -32,6 +32,7 @@ func (e *Engine) SyncInit(_, members []totem.NodeID, ring totem.RingID) {
 			n.state = stateDead
 		}
 	}
+	e.lapse.shrunk = e.lapse.shrunk || left
 	if e.lastManStanding {
 		count := uint32(len(members))
 		e.lmsCounts = count >= e.quorum && left
@@ -73,7 +74,7 @@ func (e *Engine) SyncProcess() bool {
 // SyncActivate decides for the new membership and always tells.
 func (e *Engine) SyncActivate() {
 	e.agreement.stop()
-	e.lost = false
+	e.lost, e.lapse = false, lapse{}
 	e.recalculate(false, false)
 	e.announce()
 	e.syncing, e.noticed = false, false

@@ -1,0 +1,14 @@
+package votequorum
+
+// lapse follows gaps in the vote of a quorum device. During one, the nodes that are missing from the next ring may have had quorum.
+// If that ring had quorum from its start, clients would take it for the only successor of the last one.
+type lapse struct {
+	recent bool // the ring has delivered nothing since a gap
+	shrunk bool // the synchronization has lost members
+}
+
+// admitVote reports whether the vote of a poll counts. After a gap it does so only once the smaller ring has been announced.
+func (e *Engine) admitVote(had, cast bool) bool {
+	e.lapse.recent = e.lapse.recent || !had || !cast
+	return cast && (e.CRules || !e.syncing || !e.lapse.shrunk || !e.lapse.recent)
+}

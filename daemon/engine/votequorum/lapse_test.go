@@ -1,0 +1,44 @@
+package votequorum
+
+import (
+	"testing"
+
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+)
+
+func TestRingAfterAGapInTheVoteBeginsWithoutQuorum(t *testing.T) {
+	for name, tc := range map[string]struct{ gap, delivered, expired, want bool }{
+		"no gap":                           {want: true},
+		"the ring was working after a gap": {gap: true, delivered: true, want: true},
+		"a gap in a broken ring":           {gap: true},
+		"the device fell silent":           {expired: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, 2, net)
+			c.Form(1, 2)
+			conn, e := c.connect(1), c.engines[1]
+			poll := func(vote bool) { c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK) }
+			c.check("register", c.register(conn, "dev"), cserr.OK)
+			poll(true)
+			c.Run()
+			if tc.expired {
+				e.qdeviceExpired()
+			}
+			if tc.gap {
+				poll(false)
+			}
+			if poll(true); tc.delivered {
+				c.Run()
+			}
+			e.SyncInit(nil, e.members[:1], e.ring)
+			poll(true)
+			if e.SyncActivate(); e.told != tc.want {
+				t.Errorf("quorum at the start of the ring: %t", e.told)
+			}
+			poll(true)
+			if c.Run(); !e.told {
+				t.Error("the next poll gives no quorum")
+			}
+		})
+	}
+}
