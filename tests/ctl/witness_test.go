@@ -92,6 +92,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 	c.agree(2, 2, 1, 3)
 	c.sh(3, done, noDevice+" && test ! -e "+nodeDatabase)
 	c.ctl(1, done, "witness remove", "No change")
+	c.ctl(1, needsForce, "config rollback", "no certificate for this witness")
 }
 
 func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {

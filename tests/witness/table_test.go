@@ -123,6 +123,18 @@ func sequences() (cases []faultCase) {
 			inject: func(c *cluster) { c.drop(strings.Split("AB,BA,"+strings.ReplaceAll(lost, "x", winner), ",")...) },
 		})
 	}
+	cases = append(cases, faultCase{
+		fault: "pause B until A serves, then A drops all", owner: 'B', outcome: safeOnly,
+		prepare: func(c *cluster) {
+			c.switchDown = true
+			c.signal('B', "STOP")
+			c.pass(7 * token)
+		},
+		inject: func(c *cluster) {
+			c.drop("AB", "BA", "AW", "WA")
+			c.signal('B', "CONT")
+		},
+	})
 	for _, loss := range []struct {
 		name   string
 		inject func(*cluster)

@@ -34,6 +34,9 @@ func (a *assessor) witness() {
 		a.risk(api.RiskQuorum, "the certificate is for the old name, so each node would lose the vote of the witness when it restarts; "+
 			"run 'corosyncctl witness remove' first, and add it again after the last restart")
 	}
+	if a.base.value(api.WitnessKey) == "" && a.file.value(api.WitnessKey) != "" && a.file.value(api.DeviceModelKey) != "" {
+		a.risk(api.RiskQuorum, "the nodes have no certificate for this witness, so it would not vote; 'corosyncctl invite --witness' adds one")
+	}
 	if votes && managed && a.outgrowsAbsentHalf() {
 		a.risk(api.RiskOverlap, "%s: down, and could get quorum from the witness with the old nodelist, once the members no longer need its vote; "+
 			"start or remove that first", a.absent(a.running))

@@ -39,10 +39,13 @@ type lease struct {
 	ends     map[replica.Member]time.Duration
 	orphans  map[replica.Client]time.Duration
 	resumeAt time.Duration
+	// paired says that a member last ran beside another one of its node. The daemon disconnects such a process if it
+	// cannot be killed, and its clients then stay connected.
+	paired map[replica.Member]bool
 }
 
 func newLease(c *Core) lease {
-	return lease{core: c, ends: make(map[replica.Member]time.Duration), limited: true}
+	return lease{core: c, ends: make(map[replica.Member]time.Duration), paired: make(map[replica.Member]bool), limited: true}
 }
 
 // Lease is component.Server.Lease.
@@ -114,9 +117,13 @@ func (l *lease) settle() {
 }
 
 func (l *lease) established(o replica.Outcome) {
+	members := l.core.machine.Members()
+	for i, m := range members { // sorted by node
+		l.paired[m] = i > 0 && members[i-1].Node == m.Node || i+1 < len(members) && members[i+1].Node == m.Node
+	}
 	if clear(l.orphans); !o.Continuous { // heartbeats may have been missed, and a session does not wait for one from each member
 		clear(l.ends)
-		for _, m := range l.core.machine.Members() {
+		for _, m := range members {
 			l.ends[m] = l.core.host.Now() + l.longest
 		}
 	}
@@ -158,6 +165,7 @@ func (l *lease) tick(now time.Duration) {
 	for member, end := range l.ends {
 		if !owners[member] && now > end+l.duration {
 			delete(l.ends, member)
+			delete(l.paired, member)
 		}
 	}
 }
@@ -181,7 +189,7 @@ func (l *lease) ended(c replica.Client, by replica.Member, now time.Duration) (e
 		return now, !l.core.host.Connected(c.Number) && !l.core.Beside()
 	case slices.Contains(members, by):
 		return 0, false
-	case slices.ContainsFunc(members, func(m replica.Member) bool { return m.Node == by.Node }):
+	case !l.paired[by] && slices.ContainsFunc(members, func(m replica.Member) bool { return m.Node == by.Node }):
 		return now, true // its process has exited, and been restarted
 	}
 	if _, heard := l.ends[by]; !heard {

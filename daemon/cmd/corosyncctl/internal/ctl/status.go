@@ -66,7 +66,9 @@ func (s *session) delegate(ctx context.Context, tool, jsonOption string, args []
 		cmd.Args = slices.Insert(cmd.Args, 1, jsonOption)
 		cmd.Stdout, cmd.Stderr = out, io.MultiWriter(s.stderr, complaint)
 	}
-	if err := cmd.Run(); cmd.ProcessState == nil || !cmd.ProcessState.Exited() {
+	if err := cmd.Run(); cmd.ProcessState != nil && cmd.ProcessState.Sys().(syscall.WaitStatus).Signal() == syscall.SIGPIPE {
+		return delegated(exitFailure) // the reader has seen enough
+	} else if cmd.ProcessState == nil || !cmd.ProcessState.Exited() {
 		return fmt.Errorf("%s: %w", tool, err)
 	} else if s.json && !out.used && err != nil {
 		s.flush(errors.New(complaint.String()))
