@@ -359,3 +359,25 @@ func TestPausedNodeMissesTheOtherHalf(t *testing.T) {
 	c.sh(1, done, "corosync")
 	c.eventually(2, "corosyncctl kv get new")
 }
+
+// The node with the old key gets the vote, so quorum does not show which files are current.
+func TestJoinKeepsTheLaterRevision(t *testing.T) {
+	const witness = 3
+	c := newWitnessMachines(t, 3, 2)
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.stop(2)
+	c.awaitAlone(1)
+	c.ctl(1, done, "key rotate --accept member")
+	rotated := c.read(1, key)
+	c.stop(1)
+	c.sh(2, done, "corosync")
+	c.awaitAlone(2)
+	c.sh(1, done, "corosync")
+	c.ctl(1, needsForce, c.invite(2), `\[overwrite\] this node has revision`)
+	join := c.invite(1)
+	c.ctl(2, needsForce, join, `\[quorum\] this node needs the later revision`)
+	c.ctl(2, done, join+" --accept quorum")
+	if c.agree(3, 2, 1, 2); c.read(2, key) != rotated {
+		t.Error("the old key is back")
+	}
+}

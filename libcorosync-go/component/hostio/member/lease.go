@@ -126,6 +126,9 @@ func (l *lease) established(o replica.Outcome) {
 		for _, m := range members {
 			l.ends[m] = l.core.host.Now() + l.longest
 		}
+		for _, by := range l.core.machine.Clients() { // so that this wait runs beside that for unknown leases
+			l.ends[by] = l.core.host.Now() + l.longest
+		}
 	}
 	if l.resumeAt = l.core.host.Now() + LeaseGrace; o.Outsiders {
 		l.resumeAt += l.longest

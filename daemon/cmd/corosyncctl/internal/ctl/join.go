@@ -166,10 +166,23 @@ func (j *joiner) checkOldCluster(ctx context.Context) error {
 	case !j.sameCluster():
 		return j.checkReplaceable()
 	}
-	if own, err := j.state(ctx); err == nil && own.Quorate && !member && !j.offer.State.Quorate {
-		return j.weigh(risk(api.RiskQuorum, "this node has quorum and the inviting node has not; invite that node from here instead"))
+	return j.checkDirection(ctx)
+}
+
+// checkDirection finds out whether the inviting node should take the files of this one instead.
+func (j *joiner) checkDirection(ctx context.Context) error {
+	const reverse = "invite that node from here instead"
+	own, offered := storage.RevisionOf(j.oldText).Number, storage.RevisionOf(j.offer.State.Text).Number
+	if own > offered && j.entry.Refresh {
+		return j.weigh(risk(api.RiskOverwrite, "this node has revision %d and the inviting node only %d, so the later changes would be lost; "+reverse, own, offered))
 	}
-	return nil
+	switch state, err := j.state(ctx); {
+	case err != nil || !state.Quorate || j.offer.State.Quorate || isMember(j.offer.State, j.entry.ID):
+		return nil
+	case own < offered:
+		return j.weigh(risk(api.RiskQuorum, "this node needs the later revision, but only it has quorum, which ends until it has rejoined"))
+	}
+	return j.weigh(risk(api.RiskQuorum, "this node has quorum and the inviting node has not; "+reverse))
 }
 
 // checkEntry validates the future file on this node before the cluster changes.
