@@ -88,7 +88,7 @@ func (c *cluster) play(f faultCase) {
 		} else if f.outcome == bothServe && !slices.Equal(serving, c.members) {
 			c.errorf("only %v serve", serving)
 		} else if f.outcome != recovers {
-			c.checkUndisturbed(serving, start, before)
+			c.checkUndisturbed(slices.DeleteFunc(slices.Clone(serving), func(id int) bool { return slices.Contains(c.hosts[f.paused], id) }), start, before)
 		}
 	case quorumMoves:
 		if has := c.quorate(); len(has) == 0 || slices.Contains(hadQuorum, has[0]) {

@@ -28,6 +28,8 @@ type faultCase struct {
 	fault   string
 	owner   byte
 	outcome outcome
+	// paused is a site that may be evicted and return, because Pacemaker need not fence it in time.
+	paused byte
 	// prepare, unless nil, precedes inject, from whose start the failover time counts.
 	prepare, inject func(*cluster)
 }
@@ -90,8 +92,9 @@ func losses() (cases []faultCase) {
 		for _, p := range []struct {
 			tokens  float64
 			outcome outcome
-		}{{0.5, bothServe}, {1.5, recovers}, {5, oneServes}} {
-			cases = append(cases, onEitherSite(faultCase{fault: fmt.Sprintf("pause %c for %g tokens", site, p.tokens), outcome: p.outcome, inject: func(c *cluster) {
+			paused  byte
+		}{{0.5, bothServe, 0}, {1.5, recovers, site}, {5, oneServes, site}} {
+			cases = append(cases, onEitherSite(faultCase{fault: fmt.Sprintf("pause %c for %g tokens", site, p.tokens), outcome: p.outcome, paused: p.paused, inject: func(c *cluster) {
 				c.signal(site, "STOP")
 				c.pass(time.Duration(p.tokens * float64(token)))
 				c.signal(site, "CONT")
