@@ -35,9 +35,32 @@ func TestRingAfterAGapInTheVoteBeginsWithoutQuorum(t *testing.T) {
 			if e.SyncActivate(); e.told != tc.want {
 				t.Errorf("quorum at the start of the ring: %t", e.told)
 			}
-			poll(true)
 			if c.Run(); !e.told {
-				t.Error("the next poll gives no quorum")
+				t.Error("no quorum after the start of the ring")
+			}
+		})
+	}
+}
+
+func TestWithheldVoteCanEnd(t *testing.T) {
+	for name, end := range map[string]func(e *Engine, poll func(bool)){
+		"withdrawn":    func(_ *Engine, poll func(bool)) { poll(false) },
+		"expired":      func(e *Engine, _ func(bool)) { e.qdeviceExpired() },
+		"another ring": func(e *Engine, _ func(bool)) { e.SyncInit(nil, e.members, e.ring) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, 2, net)
+			c.Form(1, 2)
+			conn, e := c.connect(1), c.engines[1]
+			poll := func(vote bool) { c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK) }
+			c.check("register", c.register(conn, "dev"), cserr.OK)
+			c.Run()
+			e.SyncInit(nil, e.members[:1], e.ring)
+			poll(true)
+			end(e, poll)
+			e.SyncActivate()
+			if c.Run(); e.told {
+				t.Error("the vote still counts")
 			}
 		})
 	}

@@ -32,7 +32,7 @@ func (e *Engine) SyncInit(_, members []totem.NodeID, ring totem.RingID) {
 			n.state = stateDead
 		}
 	}
-	e.lapse.shrunk = e.lapse.shrunk || left
+	e.lapse.shrunk, e.lapse.withheld = e.lapse.shrunk || left, false
 	if e.lastManStanding {
 		count := uint32(len(members))
 		e.lmsCounts = count >= e.quorum && left
@@ -74,10 +74,11 @@ func (e *Engine) SyncProcess() bool {
 // SyncActivate decides for the new membership and always tells.
 func (e *Engine) SyncActivate() {
 	e.agreement.stop()
-	e.lost, e.lapse = false, lapse{}
+	e.lost = false
 	e.recalculate(false, false)
 	e.announce()
 	e.syncing, e.noticed = false, false
+	e.endLapse()
 	if e.lmsDue {
 		e.lastManStandingExpired()
 	}
