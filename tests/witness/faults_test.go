@@ -94,7 +94,8 @@ func (c *cluster) play(f faultCase) {
 		if has := c.quorate(); len(has) == 0 || slices.Contains(hadQuorum, has[0]) {
 			c.errorf("quorum has not moved: %v had it, and %v have it", hadQuorum, has)
 		} else {
-			c.t.Logf("%s: quorum has moved with a gap of %v", c.subject, c.views[has[0]].At-c.denied[hadQuorum[0]])
+			c.t.Logf("%s: quorum has moved after %v, with a gap of %v", c.subject, c.views[has[0]].At-injected, c.views[has[0]].At-c.denied[hadQuorum[0]])
+			injected = c.denied[hadQuorum[0]] // the job runs until its site gives up the vote
 		}
 	default:
 		serving, _ = c.serving()
