@@ -6,6 +6,16 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
+// pairWithDevice forms a ring of two nodes, and registers a device on the first.
+func pairWithDevice(t *testing.T) (first *Engine, poll func(vote bool), deliver func()) {
+	c := newCluster(t, 2, net)
+	c.Form(1, 2)
+	conn := c.connect(1)
+	c.check("register", c.register(conn, "dev"), cserr.OK)
+	poll = func(vote bool) { c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK) }
+	return c.engines[1], poll, func() { c.Run() }
+}
+
 func TestRingAfterAGapInTheVoteBeginsWithoutQuorum(t *testing.T) {
 	for name, tc := range map[string]struct{ gap, delivered, expired, want bool }{
 		"no gap":                           {want: true},
@@ -14,13 +24,9 @@ func TestRingAfterAGapInTheVoteBeginsWithoutQuorum(t *testing.T) {
 		"the device fell silent":           {expired: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, 2, net)
-			c.Form(1, 2)
-			conn, e := c.connect(1), c.engines[1]
-			poll := func(vote bool) { c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK) }
-			c.check("register", c.register(conn, "dev"), cserr.OK)
+			e, poll, deliver := pairWithDevice(t)
 			poll(true)
-			c.Run()
+			deliver()
 			if tc.expired {
 				e.qdeviceExpired()
 			}
@@ -28,14 +34,14 @@ func TestRingAfterAGapInTheVoteBeginsWithoutQuorum(t *testing.T) {
 				poll(false)
 			}
 			if poll(true); tc.delivered {
-				c.Run()
+				deliver()
 			}
 			e.SyncInit(nil, e.members[:1], e.ring)
 			poll(true)
 			if e.SyncActivate(); e.told != tc.want {
 				t.Errorf("quorum at the start of the ring: %t", e.told)
 			}
-			if c.Run(); !e.told {
+			if deliver(); !e.told {
 				t.Error("no quorum after the start of the ring")
 			}
 		})
@@ -49,17 +55,13 @@ func TestWithheldVoteCanEnd(t *testing.T) {
 		"another ring": func(e *Engine, _ func(bool)) { e.SyncInit(nil, e.members, e.ring) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, 2, net)
-			c.Form(1, 2)
-			conn, e := c.connect(1), c.engines[1]
-			poll := func(vote bool) { c.check("poll", c.status(conn, c.poll(1, "dev", vote)), cserr.OK) }
-			c.check("register", c.register(conn, "dev"), cserr.OK)
-			c.Run()
+			e, poll, deliver := pairWithDevice(t)
+			deliver()
 			e.SyncInit(nil, e.members[:1], e.ring)
 			poll(true)
 			end(e, poll)
 			e.SyncActivate()
-			if c.Run(); e.told {
+			if deliver(); e.told {
 				t.Error("the vote still counts")
 			}
 		})
