@@ -70,6 +70,7 @@ func Assess(d Daemon, base, file *File) Assessment {
 		a.links()
 		a.nextStart()
 		a.hazards()
+		a.rejoin()
 		a.servicesWithoutQuorum()
 		a.stoppedLocks()
 		a.sideEffects(d.Keys())
