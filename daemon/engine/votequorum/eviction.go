@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/totem"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // leftoverTime is how long quorum stays lost after an evicted node has delivered messages of its old ring. Clients receive
@@ -34,13 +35,27 @@ func (e *Engine) reportEviction(a *totem.Absence) {
 }
 
 // withoutDevice applies the loss of the device's vote at once, because another partition may get it. Upstream waits for its own
-// message or the end of the synchronization, and neither comes while the ring is broken.
+// message or the end of the synchronization, and neither comes while the ring is broken. Clients are notified without noticeDelay,
+// because corosync-qnetd passes the vote on as soon as the poll has returned.
 func (e *Engine) withoutDevice() {
 	switch {
 	case e.syncing:
-		e.weigh(e.around)
+		if e.weigh(e.around); e.notice.running() && !e.enough(true) {
+			e.announce()
+			e.noticed = true
+		}
 	case !e.CRules:
 		e.recalculate(false, false)
+	}
+}
+
+// refusedLate takes a poll without a vote for the previous ring. corosync-qdevice confirms it to the server like any other.
+func (e *Engine) refusedLate() {
+	e.lapse.recent = e.lapse.recent || e.syncing
+	if e.syncing && !e.CRules && e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
+		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, false)
+		e.sendNodeInfo(e.us)
+		e.withoutDevice()
 	}
 }
 

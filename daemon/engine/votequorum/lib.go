@@ -282,7 +282,9 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	}
 	if ring := (totem.RingID{Rep: totem.NodeID(m.RingID.NodeID), Seq: m.RingID.Seq}); ring != e.ring {
 		e.log.Debugf("Received poll ring id (%v) != last sync ring id (%v). Ignoring poll call.", ring, e.ring)
-		e.lapse.recent = e.lapse.recent || e.syncing && !m.CastVote
+		if !m.CastVote {
+			e.refusedLate()
+		}
 		return cserr.MessageError
 	}
 	if res != cserr.OK {
