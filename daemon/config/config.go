@@ -495,7 +495,9 @@ func valueOr[T any](get func(key string) (T, error), key string, fallback T) T {
 func readQuorum(m *icmap.Map) Quorum {
 	var q Quorum
 	q.Provider, _ = m.GetString("quorum.provider")
-	q.Device, _ = m.GetString("quorum.device.model")
+	if standby := m.Has("quorum.device.witness") && valueOr(m.GetUint32, "quorum.device.votes", 1) == 0; !standby {
+		q.Device, _ = m.GetString("quorum.device.model")
+	}
 	twoNode, _ := m.GetUint8("quorum.two_node")
 	q.TwoNode = twoNode != 0
 	return q

@@ -420,8 +420,8 @@ var Schema = []Key{
 		changes no vote.`},
 	{Name: "quorum.device.witness", Type: str, Help: `
 		Identifies the certificate of a witness that corosyncctl(8) has set up; do not edit it. With this key, the daemon
-		starts corosync-qdevice while model is set, and stops it otherwise. corosyncctl sets model only while the number
-		of nodes is even.`},
+		starts corosync-qdevice while model is set, and stops it otherwise. While the number of nodes is odd, corosyncctl
+		sets votes to 0; corosync-qdevice then stays connected, but has no effect on quorum.`},
 	{Name: "quorum.device.former_nodes", Type: str, Help: `
 		Names of nodes that corosyncctl(8) has removed in their absence, while quorum depended on the witness. With their
 		old file they would get its vote once the members disconnect, so it keeps voting for any number of nodes. Unset

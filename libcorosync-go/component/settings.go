@@ -135,7 +135,7 @@ func (c *settings) arbitrationTime(ctx context.Context) time.Duration {
 	if c.externalProvider(ctx) {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"provider_timeout")
 		timeout = cmp.Or(timeout, defaultProvider)
-	} else if device, _ := c.has(ctx, keyQuorum+"device.model"); device {
+	} else if c.hasDevice(ctx) {
 		timeout, _ = cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.sync_timeout")
 		timeout = cmp.Or(timeout, defaultSync)
 		if server, _ := c.has(ctx, keyQuorum+"device.net.host"); server {
@@ -171,7 +171,7 @@ func (c *settings) minorityQuorum(ctx context.Context) bool {
 			}
 		}
 	}
-	return lastMan != 0 || downscale != 0 || deviceVotes > 1 || algorithm == "lms" || c.externalProvider(ctx)
+	return lastMan != 0 || downscale != 0 || deviceVotes > 1 || algorithm == "lms" && c.hasDevice(ctx) || c.externalProvider(ctx)
 }
 
 // configure applies the settings that a reload can change.

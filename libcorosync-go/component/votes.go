@@ -48,7 +48,7 @@ func (c *settings) votes(ctx context.Context, nodes []uint32) *member.Votes {
 			}
 		}
 	}
-	device, _ := c.has(ctx, keyQuorum+"device.model")
+	device := c.hasDevice(ctx)
 	if votes, err := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.votes"); device && err == nil {
 		v.Device = uint64(votes)
 	} else if device {
@@ -64,6 +64,14 @@ func (c *settings) votes(ctx context.Context, nodes []uint32) *member.Votes {
 		(c.on(ctx, keyQuorum+"last_man_standing") || c.on(ctx, keyQuorum+"allow_downscale") ||
 			c.on(ctx, keyQuorum+"two_node") && running.Flags&votequorum.AutoTieBreaker == 0)
 	return v
+}
+
+// hasDevice reports a quorum device. A witness on standby, which has no vote, is none.
+func (c *settings) hasDevice(ctx context.Context) bool {
+	model, _ := c.has(ctx, keyQuorum+"device.model")
+	witness, _ := c.has(ctx, keyQuorum+"device.witness")
+	votes, err := cmap.Get[uint32](ctx, c.keys, keyQuorum+"device.votes")
+	return model && (!witness || err != nil || votes > 0)
 }
 
 func (c *settings) on(ctx context.Context, key string) bool {

@@ -15,6 +15,7 @@ import (
 const (
 	nodeDatabase = "/etc/corosync/qdevice/net/nssdb"
 	noDevice     = "! corosync-qdevice-tool -s && ! corosync-quorumtool -s | grep -i qdevice"
+	onStandby    = "corosync-qdevice-tool -s | grep -cE 'LMS|Connected' | grep -x 2 && ! corosync-quorumtool -s | grep -i qdevice"
 )
 
 // newWitnessMachines returns blank machines, of which the first few form the cluster "prod".
@@ -58,7 +59,7 @@ func TestWitnessFollowsTheCluster(t *testing.T) {
 
 	c.ctl(3, done, c.invite(1), "no vote while the number of nodes is odd", `unchanged \(3 of 3 votes present, 2 needed`)
 	c.agree(3, 2, 1, 2, 3)
-	c.eventually(2, noDevice)
+	c.eventually(2, onStandby)
 	c.ctl(3, done, "witness status", `Votes: +0`, "valid until")
 	c.ctl(4, done, c.invite(3), "votes again", "after:  5 of 5 votes present, 3 needed")
 	c.ctl(4, done, "witness status", "n3: voting", "n4: voting")
@@ -234,7 +235,11 @@ func TestDeviceOfAnotherTool(t *testing.T) {
 	c.awaitDevice(3, 1, 2)
 	c.ctl(1, done, "witness remove")
 	c.sh(2, done, noDevice+" && test -e "+nodeDatabase+".before.1")
-	c.ctl(witness, done, c.invite(1, "--witness"), "keeps its options")
+	join := c.invite(1, "--witness")
+	c.ctl(witness, refused, join+" --force", "both halves", "dpd_interval_coefficient=2.5")
+	c.sh(witness, done, "kill $(cat /run/corosync-qnetd/*.pid)")
+	c.eventually(witness, "corosync-qnetd -S dpd_interval_coefficient=2.5 >/dev/null 2>&1 && sleep 0.2 && corosync-qnetd-tool -s")
+	c.ctl(witness, done, join, "also accepts clients without a certificate")
 }
 
 // A node that was cut off announces the device's former votes when it returns.
@@ -251,7 +256,7 @@ func TestCutNodeMissesTheEndOfTheVote(t *testing.T) {
 	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *3'")
 	c.ctl(3, done, "enable")
 	c.agree(3, 2, 1, 2, 3)
-	c.eventually(3, noDevice)
+	c.eventually(3, onStandby)
 	c.stop(3)
 	c.agree(3, 2, 1, 2)
 }

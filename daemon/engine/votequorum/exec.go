@@ -100,7 +100,7 @@ func (e *Engine) deviceVotesFrom(from totem.NodeID, votes uint32) {
 		return
 	}
 	old := e.qdevice.votes
-	removed := votes == 0 && !e.CRules && !e.api.DB().Has("quorum.device.model")
+	removed := votes == 0 && !e.CRules && (!e.api.DB().Has("quorum.device.model") || e.onStandby())
 	if !removed && (e.quorate || !sender.has(ipcmsg.VotequorumNodeQuorate)) {
 		votes = max(votes, old)
 	}

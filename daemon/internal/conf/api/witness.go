@@ -4,7 +4,7 @@ import "time"
 
 // The keys of a witness.
 const (
-	// DeviceModelKey is set while a quorum device has votes.
+	// DeviceModelKey is set while corosync-qdevice is to run.
 	DeviceModelKey = "quorum.device.model"
 	// WitnessKey marks a device as a witness of corosyncctl. Its value identifies the certificate.
 	WitnessKey = "quorum.device.witness"

@@ -52,7 +52,7 @@ var checkedKeys = map[string]string{
 	"nodes and votes": `
 		nodelist.node.N.nodeid nodelist.node.N.name nodelist.node.N.quorum_votes quorum.expected_votes quorum.device.model quorum.device.votes
 		quorum.device.former_nodes`,
-	"timerLimits": `
+	"timerLimits and rejoin": `
 		totem.token totem.token_coefficient totem.consensus totem.join totem.send_join totem.merge totem.fail_recv_const
 		totem.token_retransmit totem.token_retransmits_before_loss_const totem.hold
 		totem.miss_count_const totem.interface.N.knet_ping_interval totem.interface.N.knet_ping_timeout totem.interface.N.knet_pong_count`,

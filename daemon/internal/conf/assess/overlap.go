@@ -46,7 +46,7 @@ func ballotOf(text []byte) ballot {
 	for i := range nodes {
 		b.votes[nodes[i].ID] = int64(nodes[i].Votes)
 	}
-	if _, configured := editor.Get(text, "quorum.device.model"); configured {
+	if HasDevice(text) {
 		votes, ok := number(deviceVotesKey)
 		if !ok {
 			votes = int64(len(nodes) - 1)

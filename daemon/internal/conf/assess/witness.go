@@ -2,6 +2,7 @@ package assess
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/config"
@@ -14,12 +15,19 @@ func (f *File) value(key string) string {
 	return value
 }
 
+// HasDevice reports whether a file has a quorum device. A witness on standby has no vote, and is none.
+func HasDevice(text []byte) bool {
+	f := File{text: text}
+	votes, err := strconv.ParseUint(f.value(deviceVotesKey), 10, 32)
+	return f.value(api.DeviceModelKey) != "" && (f.value(api.WitnessKey) == "" || err != nil || votes > 0)
+}
+
 // witness reports the changes with which corosync-qnetd would vote for nobody, or would not be the only one that votes.
 func (a *assessor) witness() {
 	changed := func(keys ...string) string {
 		return strings.Join(slices.DeleteFunc(keys, func(key string) bool { return a.base.value(key) == a.file.value(key) }), ", ")
 	}
-	votes := a.base.value(api.DeviceModelKey) != "" && a.file.value(api.DeviceModelKey) != ""
+	votes := HasDevice(a.base.text) && HasDevice(a.file.text)
 	managed := a.base.value(api.WitnessKey) != "" && a.file.value(api.WitnessKey) != ""
 	if keys := changed("quorum.device.net.host", "quorum.device.net.port"); votes && keys != "" {
 		a.risk(api.RiskOverlap, "%s changes: two servers could vote for different nodes, or none for these; "+

@@ -17,12 +17,14 @@ func TestWitnessFindings(t *testing.T) {
 	for name, c := range map[string]struct {
 		nodes                int
 		standby, foreign     bool
+		unused               bool
 		token, timeout, sync uint32
 		report               api.WitnessReport
 		want                 string
 	}{
 		"healthy":                {nodes: 2, report: api.WitnessReport{Expires: now.AddDate(1, 0, 0)}},
 		"on standby":             {nodes: 3, standby: true},
+		"unused":                 {nodes: 3, standby: true, unused: true, want: "witness-incomplete"},
 		"lacks its vote":         {nodes: 4, standby: true, want: "witness-incomplete"},
 		"has a surplus vote":     {nodes: 3, want: "witness-incomplete"},
 		"cannot start":           {nodes: 2, report: api.WitnessReport{Error: "no"}, want: "witness-incomplete"},
@@ -39,6 +41,9 @@ func TestWitnessFindings(t *testing.T) {
 		err := errors.Join(db.SetUint32("quorum.device.timeout", cmp.Or(c.timeout, 3000)), db.SetUint32("quorum.device.sync_timeout", cmp.Or(c.sync, 7000)))
 		if !c.foreign {
 			err = errors.Join(err, db.SetString(api.WitnessKey, "w"))
+		}
+		if !c.unused {
+			err = errors.Join(err, db.SetString(api.DeviceModelKey, "net"))
 		}
 		if !c.standby {
 			cfg.Quorum.Device = "net"

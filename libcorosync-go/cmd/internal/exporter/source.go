@@ -367,6 +367,9 @@ func (r *reading) readQuorum() error {
 		r.add(haMemberVotes, float64(info.Votes), id(n.id), n.label, local)
 	}
 	_, configured, err := optional[string](r, "quorum.device.model")
+	if _, witness, _ := optional[string](r, "quorum.device.witness"); witness && here.QdeviceVotes == 0 {
+		configured = false // on standby
+	}
 	if registered := here.Flags&votequorum.QdeviceRegistered != 0; configured && !registered {
 		r.addBool(qdeviceAlive, false)
 		r.add(qdeviceCastVote, 0)

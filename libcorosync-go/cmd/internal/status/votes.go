@@ -47,7 +47,7 @@ func (c *Cluster) readVotes(ask func(node uint32) (votequorum.Info, error)) {
 	model, witness := c.key("quorum.device.model"), c.key("quorum.device.witness") != ""
 	if model != "" || witness || here.Flags&votequorum.QdeviceRegistered != 0 {
 		c.Device = &QuorumDevice{Model: model, Host: c.key("quorum.device.net.host"), Votes: here.QdeviceVotes,
-			Site: c.key("quorum.device.site"), Witness: witness, Standby: witness && model == ""}
+			Site: c.key("quorum.device.site"), Witness: witness, Standby: witness && here.QdeviceVotes == 0}
 		if model == "net" || witness {
 			c.Device.Algorithm = cmp.Or(c.key("quorum.device.net.algorithm"), "ffsplit")
 		}

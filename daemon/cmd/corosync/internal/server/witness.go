@@ -41,8 +41,8 @@ type witnessKeeper struct {
 
 // deviceState is all that the result of api.WitnessFollow depends on.
 type deviceState struct {
-	model, witness, host, port, cluster string
-	certificate                         int64 // the time of its last change
+	model, algorithm, witness, host, port, cluster string
+	certificate                                    int64 // the time of its last change
 }
 
 // unknownState differs from every real one.
@@ -91,8 +91,8 @@ func (w *witnessKeeper) follow(cfg *config.Config) {
 		return value
 	}
 	state := deviceState{
-		model: cfg.Quorum.Device, witness: key(api.WitnessKey), host: key("quorum.device.net.host"), port: key("quorum.device.net.port"),
-		cluster: key("totem.cluster_name"),
+		model: key(api.DeviceModelKey), algorithm: key("quorum.device.net.algorithm"), witness: key(api.WitnessKey),
+		host: key("quorum.device.net.host"), port: key("quorum.device.net.port"), cluster: key("totem.cluster_name"),
 	}
 	if state.model+state.witness == "" && w.seen != nil && w.followed == (deviceState{}) && w.report.Error == "" {
 		return

@@ -73,7 +73,7 @@ func (j *joiner) startDevice(ctx context.Context, text []byte) {
 			j.note("The cluster has a quorum device: set up corosync-qdevice and its certificate on this node.")
 		}
 	default:
-		if err := qdevice.Start(ctx, w.Host, w.Port); err != nil {
+		if err := qdevice.Start(ctx, w.Host, w.Port, value(text, algorithmKey)); err != nil {
 			j.note("Warning: %v", err)
 		}
 	}

@@ -31,7 +31,7 @@ func count(text []byte) (t tally) {
 	return t
 }
 
-func hasDevice(text []byte) bool { return value(text, "quorum.device.model") != "" }
+func hasDevice(text []byte) bool { return assess.HasDevice(text) }
 
 // needsOneVoteEach reports whether corosync-qdevice would exit on seeing a node without a vote.
 func needsOneVoteEach(text []byte) bool {

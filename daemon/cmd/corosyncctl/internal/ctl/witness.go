@@ -122,7 +122,7 @@ func (s *session) witnessStatus(ctx context.Context, _ []string) error {
 			return err
 		}
 	}
-	if r.Host != "" {
+	if r.Host != "" && r.Voting {
 		r.Algorithm = cmp.Or(value(text, algorithmKey), "ffsplit")
 	}
 	s.report.Witness = r
@@ -164,7 +164,7 @@ func (r *witnessReport) text(nodes int) string {
 	switch {
 	case !r.Voting && nodes%2 == 1:
 		line("Votes", "0, because the number of nodes is odd")
-	case r.Voting && r.Algorithm != "":
+	case r.Algorithm != "":
 		line("Votes", "%d, by the algorithm %s", r.Votes, r.Algorithm)
 	default:
 		line("Votes", "%d", r.Votes)
@@ -219,8 +219,14 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 	s.report.Revision = a.Revision
 	s.say("Removed the witness %s.", w.Host)
 	s.adviseOnQuorum(a.text)
-	s.note("If %s serves no other cluster, run 'systemctl disable --now corosync-qnetd' there.", cmp.Or(w.Host, "its host"))
+	s.note("%s", retirementAdvice(cmp.Or(w.Host, "its host")))
 	return nil
+}
+
+// retirementAdvice is for a witness that the members have left. They cannot tell it so.
+func retirementAdvice(host string) string {
+	return fmt.Sprintf("corosync-qnetd on %s would still vote for a node that is restored from an older snapshot. "+
+		"Run 'systemctl disable --now corosync-qnetd' there, or close its port to the nodes if it serves other clusters.", host)
 }
 
 // dropWitness deletes the device, and then stops corosync-qdevice, whose vote no longer counts.

@@ -226,7 +226,7 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 	}
 	if cause == nil {
 		if old.Managed && old.Host != w.Host && old.ID != w.ID {
-			s.note("This replaces the witness %s. If that host still runs and serves no other cluster, stop corosync-qnetd there.", old.Host)
+			s.note("This replaces the witness %s. %s", old.Host, retirementAdvice(old.Host))
 		}
 		return nil
 	}

@@ -21,6 +21,10 @@ const (
 	devicePortKey  = "quorum.device.net.port"
 	deviceTLSKey   = "quorum.device.net.tls"
 	algorithmKey   = "quorum.device.net.algorithm"
+
+	// standbyAlgorithm is that of a witness without a vote, which ffsplit does not permit. corosync-qnetd refuses a node with another
+	// algorithm than the connected ones.
+	standbyAlgorithm = "lms"
 )
 
 var errWitnessChanged = fail(api.Refused, "another administrator has changed the witness meanwhile; see 'corosyncctl witness status'")
@@ -78,7 +82,6 @@ func withWitness(text []byte, w witness) ([]byte, error) {
 	d.set(deviceHostKey, w.Host)
 	d.setUnless(devicePortKey, w.Port, qdevice.DefaultPort)
 	d.set(deviceTLSKey, "required")
-	d.set(algorithmKey, "ffsplit")
 	return d.text, d.err
 }
 
@@ -101,6 +104,7 @@ func (d *draft) setWitnessVote(voting bool) {
 		next = 1
 		d.set(api.DeviceModelKey, "net")
 		d.set(deviceVotesKey, next)
+		d.set(algorithmKey, "ffsplit")
 		d.unset(twoNodeKey)
 	} else {
 		d.unset(api.DeviceModelKey)
@@ -114,7 +118,7 @@ func (d *draft) setWitnessVote(voting bool) {
 }
 
 // fitWitness lets a witness of corosyncctl vote if the nodes can split evenly, or if it holds former nodes back. With an odd
-// number of nodes, its vote raises the quorum, so that no node can fail beside it.
+// number of nodes, its vote raises the quorum, so that no node can fail beside it. It is on standby then.
 func fitWitness(text []byte) ([]byte, error) {
 	w, t := witnessOf(text), count(text)
 	if !w.Managed || w.Voting && !needsOneVoteEach(text) {
@@ -127,8 +131,14 @@ func fitWitness(text []byte) ([]byte, error) {
 	if len(absent) < len(former) {
 		d.setUnless(api.FormerNodesKey, strings.Join(absent, " "), "")
 	}
-	if wanted := (t.nodes%2 == 0 || len(absent) > 0) && t.voters == t.nodes && t.votes == t.nodes; w.Voting != wanted {
+	wanted := (t.nodes%2 == 0 || len(absent) > 0) && t.voters == t.nodes && t.votes == t.nodes
+	if w.Voting != wanted {
 		d.setWitnessVote(wanted)
+	}
+	if value(d.text, api.DeviceModelKey) == "" {
+		d.set(api.DeviceModelKey, "net")
+		d.set(deviceVotesKey, 0)
+		d.set(algorithmKey, standbyAlgorithm)
 	}
 	return d.text, d.err
 }

@@ -19,27 +19,33 @@ func nodesWith(nodes int, quorum string) []byte {
 
 func voteOptions(text []byte) string {
 	var options []string
-	for _, key := range []string{"two_node", "expected_votes", "device.model", "device.votes", "device.witness"} {
+	for _, key := range []string{"two_node", "expected_votes", "device.model", "device.votes", "device.witness", "device.net.algorithm"} {
 		if v := value(text, "quorum."+key); v != "" {
-			options = append(options, strings.TrimPrefix(key, "device.")+"="+v)
+			options = append(options, key[strings.LastIndex(key, ".")+1:]+"="+v)
 		}
 	}
 	return strings.Join(options, " ")
 }
 
 func TestVoteOfTheWitness(t *testing.T) {
-	const standby, voting = "device {;witness: w;};", "device {;witness: w;model: net;votes: 1;};"
+	const (
+		named, voting = "device {;witness: w;};", "device {;witness: w;model: net;votes: 1;};"
+		standby       = "device {;witness: w;model: net;votes: 0;net {;algorithm: lms;};};"
+		noVote, vote  = "model=net votes=0 witness=w algorithm=lms", "model=net votes=1 witness=w algorithm=ffsplit"
+	)
 	for _, c := range []struct {
 		nodes                   int
 		quorum, fitted, removed string
 	}{
-		{1, voting, "witness=w", ""},
-		{2, "two_node: 1;expected_votes: 2;" + standby, "model=net votes=1 witness=w", "two_node=1"},
-		{3, "expected_votes: 4;" + voting, "witness=w", ""},
-		{4, "expected_votes: 6;" + standby, "expected_votes=7 model=net votes=1 witness=w", "expected_votes=6"},
+		{1, voting, noVote, ""},
+		{3, named, noVote, ""},
+		{3, standby, noVote, ""},
+		{2, "two_node: 1;expected_votes: 2;" + named, vote, "two_node=1"},
+		{3, "expected_votes: 4;" + voting, noVote, ""},
+		{4, "expected_votes: 6;" + standby, "expected_votes=7 " + vote, "expected_votes=6"},
 		{3, "device {;model: net;votes: 1;};", "model=net votes=1", ""},
 		{3, "expected_votes: 5;device {;model: net;votes: 2;};", "expected_votes=5 model=net votes=2", ""},
-		{3, "device {;witness: w;model: net;net {;algorithm: lms;};};", "model=net witness=w", ""},
+		{3, "device {;witness: w;model: net;net {;algorithm: lms;};};", "model=net witness=w algorithm=lms", ""},
 	} {
 		text := nodesWith(c.nodes, c.quorum)
 		if fitted, err := fitWitness(text); err != nil || voteOptions(fitted) != c.fitted {

@@ -96,9 +96,9 @@ func follow(ctx context.Context, text []byte) (expires time.Time, err error) {
 		err = errors.New("this node has the certificate of another witness")
 	case !strings.EqualFold(installed.Cluster, name):
 		return installed.Expires, fmt.Errorf("this node's certificate is for the cluster %q, not for %q", installed.Cluster, name)
-	case w.Voting:
+	case value(text, api.DeviceModelKey) != "":
 		if err = qdevice.CheckNode(); err == nil {
-			err = qdevice.Start(ctx, w.Host, w.Port)
+			err = qdevice.Start(ctx, w.Host, w.Port, value(text, algorithmKey))
 		}
 		return installed.Expires, err
 	}

@@ -43,6 +43,12 @@ func (h Helper) pid() int { return LockHolder(fmt.Sprintf("/run/%s/%[1]s.pid", h
 // Running reports whether the daemon runs, however it was started.
 func (h Helper) Running() bool { return h.pid() != 0 }
 
+// Args returns the command line of the running daemon.
+func (h Helper) Args() []string {
+	line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", h.pid())) // it may have just exited
+	return strings.Split(string(line), "\x00")
+}
+
 func (h Helper) fileState() string { return property(h.Name+".service", "UnitFileState") }
 
 // CheckUnit returns why systemd would not start the daemon.
@@ -130,8 +136,8 @@ func (h Helper) Ask(ctx context.Context, args ...string) (string, error) {
 	return run(ctx, append([]string{h.Name + "-tool"}, args...)...)
 }
 
-// DropIn is the file with which Override changes the unit.
-func (h Helper) DropIn() string {
+// dropIn is the file with which Override changes the unit.
+func (h Helper) dropIn() string {
 	return filepath.Join("/etc/systemd/system", h.Name+".service.d", "50-corosyncctl.conf")
 }
 
@@ -144,10 +150,10 @@ func (h Helper) Override(ctx context.Context, args string) error {
 	switch {
 	case err != nil:
 	case args == "":
-		err = os.RemoveAll(h.DropIn())
+		err = os.RemoveAll(h.dropIn())
 	default:
 		text := fmt.Sprintf("# Written by corosyncctl join.\n[Service]\nExecStart=\nExecStart=%s %s\n", path, args)
-		err = nodestate.WriteFile(h.DropIn(), []byte(text), 0o644)
+		err = nodestate.WriteFile(h.dropIn(), []byte(text), 0o644)
 	}
 	if err == nil {
 		_, err = run(ctx, "systemctl", "daemon-reload")

@@ -66,10 +66,20 @@ func field(status, name string) string {
 	return ""
 }
 
-// Start makes corosync-qdevice run, now and at boot. It reads its keys only once, so one with another witness is restarted.
-func Start(ctx context.Context, witness, port string) error {
+// Start makes corosync-qdevice run, now and at boot. It reads its keys only once, so one with another witness or
+// algorithm is restarted.
+func Start(ctx context.Context, witness, port, algorithm string) error {
+	var status string
 	h := device()
-	if status, err := h.Ask(ctx, "-s"); err == nil && field(status, "QNetd host") != witness+":"+port {
+	answers := func() bool {
+		out, err := h.Ask(ctx, "-s")
+		if err == nil {
+			status = out
+		}
+		return err == nil
+	}
+	host.Await(ctx, probeTimeout, func() bool { return answers() || !h.Running() }) // it exits by itself when its votes change
+	if status != "" && (field(status, "QNetd host") != witness+":"+port || (field(status, "Algorithm") == "LMS") != (algorithm == "lms")) {
 		if err := Stop(ctx); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -22,11 +23,26 @@ const (
 	serverDatabase = database("/etc/corosync/qnetd/nssdb")
 	serverAccount  = "coroqnetd"
 
-	// serverOptions require TLS, and let the server wait 2.5 heartbeats for a silent node. Such a node keeps its vote for up
-	// to 2.25, so with the default of 1.5 the other side gets the vote while it still has it.
-	serverOptions = "-s req -S dpd_interval_coefficient=2.5"
+	// waitOption lets the server wait leastWait heartbeats for a silent node. Such a node keeps its vote for up to 2.25, so
+	// with the default of 1.5 the other side gets the vote while it still has it.
+	waitOption = "-S dpd_interval_coefficient=2.5"
+	leastWait  = 2.5
+
+	serverOptions = "-s req " + waitOption
 	requiresTLS   = "Required (client certificate required)"
+	optionsPlace  = "COROSYNC_QNETD_OPTIONS (in /etc/default/corosync-qnetd or /etc/sysconfig/corosync-qnetd)"
 )
+
+var waitSyntax = regexp.MustCompile(`dpd_interval_coefficient=([^, ]*)`)
+
+// waitsLongEnough reports whether a command line has waitOption, or a longer wait. The last value counts.
+func waitsLongEnough(args []string) bool {
+	var wait float64
+	for _, m := range waitSyntax.FindAllStringSubmatch(strings.Join(args, " "), -1) {
+		wait, _ = strconv.ParseFloat(m[1], 64) // the server has accepted it
+	}
+	return wait >= leastWait
+}
 
 // Server is the corosync-qnetd of this host.
 type Server struct {
@@ -56,7 +72,20 @@ func FindServer(ctx context.Context) (*Server, error) {
 	if !s.daemon.Running() {
 		return s, nil
 	}
-	return s, s.query(ctx)
+	if err := s.query(ctx); err != nil {
+		return nil, err
+	}
+	if s.keepsOptions() && !waitsLongEnough(s.daemon.Args()) {
+		return nil, fmt.Errorf("the running corosync-qnetd gives up a silent node so early that both halves of a cluster can have quorum; "+
+			"add '%s' to %s, and restart it while its clusters have all their nodes", waitOption, optionsPlace)
+	}
+	return s, nil
+}
+
+// keepsOptions reports a server that must not be restarted. That would take the vote from clusters that may depend on it, and they
+// may not use TLS. Without a unit, it would also lose its options.
+func (s *Server) keepsOptions() bool {
+	return s.Running() && serverDatabase.exists() && (field(s.status, "Connected clusters") != "0" || !s.daemon.Active())
 }
 
 func (s *Server) query(ctx context.Context) (err error) {
@@ -127,39 +156,41 @@ func (s *Server) Usage(ctx context.Context, cluster string) (u Usage, err error)
 	return u, err
 }
 
-// Start makes the server run, now and at boot. It returns a warning if the server keeps options that are less safe.
+// Start makes the server run, now and at boot. It returns a warning if the server does not require TLS.
 func (s *Server) Start(ctx context.Context) (warning string, err error) {
-	fresh := !serverDatabase.exists()
-	if fresh {
-		if err := createCA(ctx); err != nil {
-			return "", err
-		}
+	if s.keepsOptions() {
+		err = s.daemon.Start(ctx) // enables it
+	} else {
+		err = s.restart(ctx)
 	}
-	// A restart would take the vote from clusters that may depend on it, and they may not use TLS. Without a unit, it would
-	// also lose the options.
-	if s.Running() && !fresh && (field(s.status, "Connected clusters") != "0" || !s.daemon.Active()) {
-		if field(s.status, "TLS") != requiresTLS || s.daemon.Systemd && !nodestate.Exists(s.daemon.DropIn()) {
-			warning = "the running corosync-qnetd keeps its options. While all its clusters have all their nodes, restart it with: " + serverOptions
+	if err == nil && field(s.status, "TLS") != requiresTLS {
+		warning = "corosync-qnetd also accepts clients without a certificate. If all its clusters use TLS, put '-s req -c on' into " +
+			optionsPlace + ", and restart it while they have all their nodes."
+	}
+	return warning, err
+}
+
+// restart applies serverOptions, or else leaves the server as it was found.
+func (s *Server) restart(ctx context.Context) (err error) {
+	if !serverDatabase.exists() {
+		if err := createCA(ctx); err != nil {
+			return err
 		}
-		return warning, s.daemon.Start(ctx) // enables it
 	}
 	if err := cmp.Or(s.daemon.Stop(ctx), s.daemon.Override(ctx, "-f "+serverOptions+" $COROSYNC_QNETD_OPTIONS")); err != nil {
-		return "", err
+		return err
 	}
 	wasRunning := s.Running()
 	if err = s.daemon.Start(ctx, strings.Fields(serverOptions)...); err == nil {
 		err = s.query(ctx)
 	}
-	if err != nil {
-		if errors.Join(s.daemon.Stop(ctx), s.daemon.Override(ctx, "")) == nil && wasRunning {
-			_ = s.daemon.Start(ctx) // as it was found
-		}
-		return "", err
+	if err == nil && !waitsLongEnough(s.daemon.Args()) {
+		err = fmt.Errorf("with a dpd_interval_coefficient below %v, both halves of a cluster can have quorum; remove it from %s", leastWait, optionsPlace)
 	}
-	if field(s.status, "TLS") != requiresTLS {
-		warning = "COROSYNC_QNETD_OPTIONS lets corosync-qnetd accept clients without a certificate; remove its options -s and -c."
+	if err != nil && errors.Join(s.daemon.Stop(ctx), s.daemon.Override(ctx, "")) == nil && wasRunning {
+		_ = s.daemon.Start(ctx)
 	}
-	return warning, nil
+	return err
 }
 
 // Systemd reports whether the server has a unit.

@@ -1,0 +1,44 @@
+//go:build system
+
+package ctl
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/corosync-go/corosync/tests/history"
+)
+
+// A snapshot from the time of two nodes boots where it reaches the witness, but no member that could correct it.
+func TestOldSnapshotGetsNoVote(t *testing.T) {
+	const witness = 5
+	for size := 3; size <= 4; size++ {
+		t.Run(fmt.Sprint(size, "nodes"), func(t *testing.T) {
+			c := newWitnessMachines(t, 5, 2)
+			defer c.guard(1)()
+			c.ctl(witness, done, c.invite(1, "--witness"))
+			c.stop(2)
+			c.sh(2, done, "cp -a /etc/corosync /run/snapshot && cp -a /var/lib/corosync /run/state && corosync")
+			c.agree(3, 2, 1, 2)
+			c.eventually(1, "corosyncctl witness status")
+			for id := 3; id <= size; id++ {
+				c.ctl(id, done, c.invite(1))
+			}
+			c.eventually(witness, fmt.Sprintf("corosync-qnetd-tool -l | grep -c 'Configured node list:.*%d$' | grep -x %[1]d", size))
+			c.stop(2)
+			c.eventually(witness, fmt.Sprintf("corosync-qnetd-tool -s | grep 'clients:.*%d$'", size-1))
+
+			c.Node(2).Filter("meta l4proto udp")
+			c.sh(2, done, "rm -r /etc/corosync/* /var/lib/corosync/* && cp -a /run/snapshot/. /etc/corosync && cp -a /run/state/. /var/lib/corosync && corosync")
+			restored := c.Node(2).Watch()
+			c.eventually(2, "corosyncctl witness status | grep 'n2: no vote' || corosync-qdevice-tool -sv | grep 'Echo reply received'")
+			if list, err := decisions(restored); err != nil || slices.ContainsFunc(list, func(d history.Decision) bool { return d.Quorate }) {
+				t.Fatalf("the restored node has had quorum: %v %v", list, err)
+			}
+
+			c.Node(2).Filter()
+			c.eventually(2, fmt.Sprintf("corosync-quorumtool -s | grep 'Nodes: *%d' && corosyncctl witness status", size))
+		})
+	}
+}
