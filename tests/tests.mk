@@ -69,13 +69,11 @@ compat-baseline: modules ## record the public interfaces of a new release: RELEA
 	commit=$$(git rev-parse --verify --short=7 '$(RELEASE)^{commit}') && \
 	  $(GO) test -count=1 -tags system -v -run '^TestBaselines$$' ./tests/compat -record $$commit
 
-# A signal ends each run, because before Go 1.27 a duration in -fuzztime can fail a healthy target (go.dev/issue/75804).
-fuzz-limit = $(if $(filter %x,$(FUZZTIME)),-fuzztime $(FUZZTIME),-exec 'timeout --foreground --preserve-status -s INT $(FUZZTIME)')
-fuzz: ## each fuzz target for FUZZTIME: one number and unit, as in 10s (the default) or 5m, or a count, as in 1000x
+fuzz: ## each fuzz target for FUZZTIME: a duration, as in 10s (the default) or 5m, or a count, as in 1000x
 	@failed=; for p in $(call packages,^func Fuzz,daemon lcr libcorosync-go packaging tests); do \
 	  for f in $$(sed -n 's/^func \(Fuzz[[:alnum:]_]*\).*/\1/p' $$p*_test.go); do \
-	    echo "$(GO) test -run ^$$ -fuzz ^$$f\$$ $(fuzz-limit) -fuzzminimizetime 1s $$p"; \
-	    $(GO) test -run '^$$' -fuzz "^$$f\$$" $(fuzz-limit) -fuzzminimizetime 1s $$p || failed="$$failed $$p$$f"; \
+	    echo "$(GO) test -run ^$$ -fuzz ^$$f\$$ -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p"; \
+	    $(GO) test -run '^$$' -fuzz "^$$f\$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1s $$p || failed="$$failed $$p$$f"; \
 	  done; done; if [ -n "$$failed" ]; then echo "fuzz: failed:$$failed"; exit 1; fi
 
 sim: SEEDS := $(or $(SEEDS),2000)

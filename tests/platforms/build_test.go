@@ -87,7 +87,7 @@ func TestRefuses32Bits(t *testing.T) {
 }
 
 // The go command downloads the toolchain into GOMODCACHE, where it refuses overlays.
-func TestNextGoRelease(t *testing.T) {
+func TestDownloadedToolchain(t *testing.T) {
 	harness.Require(t, harness.Long)
 	harness.Require(t, "make", "gcc")
 	t.Setenv("GOTOOLCHAIN", "go1.27.3")

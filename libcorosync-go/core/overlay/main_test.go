@@ -65,8 +65,8 @@ func TestChoiceOfRuntime(t *testing.T) {
 		notice, err                                   string
 	}{
 		{name: "known", runtime: "auto", version: "go1.27.3", patched: true},
-		{name: "vendor's build", runtime: "auto", version: "go1.26.2 (Red Hat 1.26.2-1.el9)", patched: true},
-		{name: "experiment", runtime: "auto", version: "go1.26.2-X:nodwarf5", patched: true},
+		{name: "vendor's build", runtime: "auto", version: "go1.27.2 (Red Hat 1.27.2-1.el9)", patched: true},
+		{name: "experiment", runtime: "auto", version: "go1.27.2-X:nodwarf5", patched: true},
 		{name: "new release", runtime: "auto", version: "go1.99rc1", notice: "untested with go1.99rc1"},
 		{name: "development version", runtime: "auto", version: "devel +abc", notice: "untested with devel"},
 		{name: "new architecture", runtime: "auto", arch: "riscv64", notice: "untested on riscv64"},

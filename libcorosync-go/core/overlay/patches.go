@@ -11,7 +11,7 @@ import (
 
 // The patches were tested on these. docs/c-libraries.md says how to add one.
 var (
-	knownReleases      = []string{"go1.26", "go1.27"}
+	knownReleases      = []string{"go1.27"}
 	knownArchitectures = []string{"amd64", "arm64", "ppc64le", "s390x"}
 )
 

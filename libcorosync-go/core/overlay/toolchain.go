@@ -32,7 +32,7 @@ func findToolchain(command, arch string) (toolchain, error) {
 	return t, json.Unmarshal(out, &t)
 }
 
-// release removes what a vendor or an experiment has appended, as in "go1.26.2 (Red Hat 1.26.2-1.el9)".
+// release removes what a vendor or an experiment has appended, as in "go1.27.2 (Red Hat 1.27.2-1.el9)".
 func (t toolchain) release() string {
 	release, _, _ := strings.Cut(t.GOVERSION, " ")
 	return release

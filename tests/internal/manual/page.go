@@ -7,11 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	extast "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	extast "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
 )
 
 // Page is a parsed Markdown file.
@@ -49,7 +48,7 @@ func Read(t testing.TB, path string) *Page {
 
 // Parse parses Markdown with GitHub's tables.
 func Parse(path string, source []byte) *Page {
-	root := goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(text.NewReader(source))
+	root := parser.New(parser.WithExtensions(extension.TableParser)).Parse(source)
 	p := &Page{Path: path, Anchors: map[string]bool{}, Prose: plainText(root, source)}
 	section, inTable := "", false
 	walk(root, func(node ast.Node, entering bool) {
@@ -64,11 +63,13 @@ func Parse(path string, source []byte) *Page {
 			section = strings.TrimSpace(plainText(node, source))
 			p.addAnchor(section)
 		case *ast.Link:
-			p.Links = append(p.Links, Link{string(node.Destination), section, inTable})
+			p.Links = append(p.Links, Link{node.Destination.Value(source), section, inTable})
 		case *ast.Image:
-			p.Links = append(p.Links, Link{string(node.Destination), section, inTable})
-		case *ast.FencedCodeBlock:
-			p.Blocks = append(p.Blocks, Block{string(node.Language(source)), string(node.Lines().Value(source)), section})
+			p.Links = append(p.Links, Link{node.Destination.Value(source), section, inTable})
+		case *ast.CodeBlock:
+			if language, _ := node.Language(source); node.CodeBlockKind == ast.CodeBlockKindFenced {
+				p.Blocks = append(p.Blocks, Block{language, node.Value.Str(source), section})
+			}
 		}
 	})
 	return p
@@ -88,12 +89,18 @@ func (p *Page) addAnchor(heading string) {
 func plainText(root ast.Node, source []byte) string {
 	var b strings.Builder
 	walk(root, func(node ast.Node, entering bool) {
-		if t, ok := node.(*ast.Text); ok && entering {
-			b.Write(t.Value(source))
-			if t.SoftLineBreak() || t.HardLineBreak() {
+		if entering {
+			return
+		}
+		switch node := node.(type) {
+		case *ast.Text:
+			b.WriteString(node.Value.Str(source))
+			if node.SoftLineBreak() || node.HardLineBreak() {
 				b.WriteByte('\n')
 			}
-		} else if node.Type() == ast.TypeBlock && !entering {
+		case *ast.CodeSpan:
+			b.WriteString(node.Value.Str(source))
+		case ast.BlockNode:
 			b.WriteByte('\n')
 		}
 	})

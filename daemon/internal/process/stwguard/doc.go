@@ -1,4 +1,4 @@
-// Package stwguard bounds a stall of the Go 1.26 runtime.
+// Package stwguard bounds a stall of the Go 1.27 runtime.
 //
 // To stop the world, the runtime takes the processors of goroutines that are in a system call, but
 // it looks for them only once. It misses a goroutine that is just entering one, and then waits for

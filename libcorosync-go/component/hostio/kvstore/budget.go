@@ -49,7 +49,7 @@ func (s *Store) Growth(change []byte) int {
 	if !valid || !s.meetsConditions(&r) {
 		return 0
 	}
-	if old, exists := s.keys.Get(r.Key); exists {
+	if old, exists := s.keys.Lookup(r.Key); exists {
 		return max(len(r.Value)-len(old.Value), 0)
 	}
 	return len(r.Key) + len(r.Value)

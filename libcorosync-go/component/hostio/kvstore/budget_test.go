@@ -2,6 +2,7 @@ package kvstore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestWatchesAndSizesWhileTheHistoryShrinks(t *testing.T) {
 			},
 			"delete": func(t *rapid.T) { s.do(9, Request{Op: Delete, Selector: Selector{keys.Draw(t, "key"), true}}) },
 			"shrink": func(t *rapid.T) {
-				before := s.history.Values()
+				before := slices.Collect(s.history.Values())
 				s.shrinkHistory(rapid.IntRange(0, 1000).Draw(t, "limit"))
 				s.watches.flush(s.notify)
 				for _, dropped := range before[:len(before)-s.history.Len()] {

@@ -16,7 +16,7 @@ func (s *Store) publish(rec *record) {
 }
 
 func (s *Store) remember(revision uint64, rec *record) {
-	s.history.Load(revision, rec)
+	s.history.Set(revision, rec)
 	s.historyBytes += rec.cost()
 	s.sizes.addChange(rec, 1)
 }
@@ -24,7 +24,7 @@ func (s *Store) remember(revision uint64, rec *record) {
 // shrinkHistory always keeps the last change, whose digest the next one continues.
 func (s *Store) shrinkHistory(limit int) {
 	for s.historyBytes > limit && s.history.Len() > 1 {
-		_, dropped, _ := s.history.PopMin()
+		_, dropped, _ := s.history.PopFront()
 		s.historyBytes -= dropped.cost()
 		s.sizes.addChange(dropped, -1)
 		s.watches.dropped(dropped)
@@ -42,7 +42,7 @@ func nextDigest(previous uint64, e *Entry) uint64 {
 
 // digestAt returns 0 for a revision that the history lacks.
 func (s *Store) digestAt(revision uint64) uint64 {
-	if rec, ok := s.history.Get(revision); ok {
+	if rec, ok := s.history.Lookup(revision); ok {
 		return rec.Digest
 	}
 	return 0
@@ -60,7 +60,7 @@ func (s *Store) horizon(sel Selector) uint64 {
 }
 
 func (s *Store) readHistory(r *Request, out *Response) {
-	current, exists := s.keys.Get(r.Key)
+	current, exists := s.keys.Lookup(r.Key)
 	switch digest := s.digestAt(r.Revision); {
 	case digest != 0 && r.Digest != 0 && digest != r.Digest:
 		out.Status = Gap
@@ -68,6 +68,10 @@ func (s *Store) readHistory(r *Request, out *Response) {
 	case r.Revision < s.horizon(r.Selector) || r.Revision > s.revision:
 		out.Status = Gap
 	default:
-		s.history.Ascend(r.Revision+1, func(_ uint64, rec *record) bool { return !r.matches(rec.Key) || out.add(rec.Entry, r.Flags) })
+		for _, rec := range s.history.Ascend(r.Revision + 1) {
+			if r.matches(rec.Key) && !out.add(rec.Entry, r.Flags) {
+				break
+			}
+		}
 	}
 }

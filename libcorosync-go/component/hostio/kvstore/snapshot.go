@@ -11,7 +11,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"github.com/corosync-go/corosync/libcorosync-go/component/hostio/pack"
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
@@ -38,16 +38,15 @@ func (s *Store) Load(saved []byte) error { return s.Restore(bytes.NewReader(save
 func (s *Store) Snapshot() (io.Reader, error) { return s.newEncoder(), nil }
 
 type encoder struct {
-	keys       *btree.Map[string, *record]
-	nextKey    btree.MapIter[string, *record]
-	nextChange btree.MapIter[uint64, *record]
-	frame      pack.Writer
-	out        bytes.Buffer
+	keys                *btree.Map[string, *record]
+	history             *btree.Map[uint64, *record]
+	nextKey, nextChange int // positions in them
+	frame               pack.Writer
+	out                 bytes.Buffer
 }
 
 func (s *Store) newEncoder() *encoder {
-	e := &encoder{keys: s.keys.Copy(), nextChange: s.history.Copy().Iter()}
-	e.nextKey = e.keys.Iter()
+	e := &encoder{keys: s.keys.Clone(), history: s.history.Clone()}
 	e.out.WriteString(magic)
 	e.frame.Uint(s.revision, uint64(len(s.watches.byClient)), uint64(s.keys.Len()), uint64(s.history.Len()))
 	e.endFrame()
@@ -63,12 +62,13 @@ func (s *Store) newEncoder() *encoder {
 }
 
 func (e *encoder) Read(p []byte) (int, error) {
-	for e.out.Len() < len(p) && e.nextKey.Next() {
-		e.writeRecord(e.nextKey.Value())
+	for ; e.out.Len() < len(p) && e.nextKey < e.keys.Len(); e.nextKey++ {
+		_, rec := e.keys.GetAt(e.nextKey)
+		e.writeRecord(rec)
 	}
-	for e.out.Len() < len(p) && e.nextChange.Next() {
-		rec := e.nextChange.Value()
-		if current, _ := e.keys.Get(rec.Key); current == rec {
+	for ; e.out.Len() < len(p) && e.nextChange < e.history.Len(); e.nextChange++ {
+		_, rec := e.history.GetAt(e.nextChange)
+		if e.keys.Get(rec.Key) == rec {
 			rec = &record{Entry: Entry{Key: rec.Key}}
 		}
 		e.writeRecord(rec)
@@ -166,7 +166,7 @@ func (d *decoder) readKey(in *pack.Reader) bool {
 
 func (d *decoder) readChange(in *pack.Reader, revision uint64) bool {
 	rec := readRecord(in)
-	if current, exists := d.keys.Get(rec.Key); exists && rec.Revision == 0 {
+	if current, exists := d.keys.Lookup(rec.Key); exists && rec.Revision == 0 {
 		rec = current
 	} else {
 		rec.obsolete = true

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
@@ -54,7 +54,7 @@ func (s *Store) Change(by replica.Client, change []byte) []byte {
 		out.Status = Invalid
 	case !s.meetsConditions(&r):
 		out.Status = Conflict
-		if current, ok := s.keys.Get(r.Key); ok {
+		if current, ok := s.keys.Lookup(r.Key); ok {
 			out.add(current.Entry, r.Flags)
 		}
 	case r.Op == Put:
@@ -77,7 +77,11 @@ func (s *Store) Ask(question []byte) []byte {
 	var out Response
 	switch r, valid := decodeRequest(question); {
 	case valid && r.Op == List:
-		s.keys.Ascend(max(r.Key, r.From), func(key string, rec *record) bool { return r.matches(key) && out.add(rec.Entry, r.Flags) })
+		for key, rec := range s.keys.Ascend(max(r.Key, r.From)) {
+			if !r.matches(key) || !out.add(rec.Entry, r.Flags) {
+				break
+			}
+		}
 	case valid && r.Op == History:
 		s.readHistory(&r, &out)
 	case valid && r.Op == Count:
@@ -120,7 +124,7 @@ func (s *Store) meetsConditions(r *Request) bool {
 	if r.Flags&(IfRevision|IfValue) == 0 {
 		return true
 	}
-	current, exists := s.keys.Get(r.Key)
+	current, exists := s.keys.Lookup(r.Key)
 	if !exists {
 		return r.Flags&IfValue == 0 && r.Revision == 0
 	}
@@ -144,12 +148,12 @@ func (s *Store) hasRoom(r *Request) bool {
 	if s.keys.Len() < MaxKeys && s.bytes+len(r.Key)+len(r.Value) <= MaxBytes {
 		return true
 	}
-	old, exists := s.keys.Get(r.Key)
+	old, exists := s.keys.Lookup(r.Key)
 	return exists && s.bytes-len(old.Value)+len(r.Value) <= MaxBytes
 }
 
 func (s *Store) insert(rec *record) {
-	if old, replaced := s.keys.Load(rec.Key, rec); replaced { // Set, with a shortcut for ascending keys
+	if old, replaced := s.keys.Set(rec.Key, rec); replaced {
 		s.release(old)
 	}
 	s.sizes.keys += rec.size()
@@ -178,13 +182,12 @@ func (s *Store) release(rec *record) {
 
 func (s *Store) deleteSelected(sel Selector) (count uint64) {
 	var keys []string
-	s.keys.Ascend(sel.Key, func(key string, _ *record) bool {
+	for key := range s.keys.Ascend(sel.Key) {
 		if !sel.matches(key) {
-			return false
+			break
 		}
 		keys = append(keys, key)
-		return true
-	})
+	}
 	s.deleteKeys(keys)
 	return uint64(len(keys))
 }

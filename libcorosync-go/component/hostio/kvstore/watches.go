@@ -3,7 +3,7 @@ package kvstore
 import (
 	"slices"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"github.com/corosync-go/corosync/libcorosync-go/replica"
 )
@@ -65,21 +65,22 @@ func (t *watches) remove(c replica.Client) {
 }
 
 func (t *watches) reparent(below Selector, from, to *watch) {
-	t.prefixes.Ascend(below.Key, func(key string, w *watch) bool {
-		if below.matches(key) && w.parent == from {
+	for key, w := range t.prefixes.Ascend(below.Key) {
+		if !below.matches(key) {
+			break
+		}
+		if w.parent == from {
 			w.parent = to
 		}
-		return below.matches(key)
-	})
+	}
 }
 
 // longestPrefix returns the innermost watch of a prefix of key, or nil. Each prefix of a key is also one of the last watch
 // that sorts before it.
 func (t *watches) longestPrefix(key string) (w *watch) {
-	t.prefixes.Descend(key, func(_ string, last *watch) bool {
-		w = last
-		return false
-	})
+	for _, w = range t.prefixes.Descend(key) {
+		break
+	}
 	if w == nil || w.matches(key) {
 		return w
 	}
