@@ -129,6 +129,10 @@ func TestWitnessIsRefusedBeforeAnyChange(t *testing.T) {
 	c.ctl(witness, done, c.invite(other, "--witness"), "once the number of nodes is even")
 	c.sh(witness, done, "cat /run/corosync-qnetd/*.pid", "^"+server+"$")
 	c.ctl(1, done, "witness status")
+	c.sh(other, done, onStandby)
+	c.ctl(other, needsForce, "config rollback", `\[votes\] the nodes would disconnect`)
+	c.sh(other, done, "corosync-qdevice-tool -H")
+	c.ctl(other, refused, "witness status", "not connected to the witness")
 
 	c.ctl(witness, done, "witness status", "witness of: prod, test")
 	c.ctl(witness, refused, c.invite(1), "this host is the cluster's witness")

@@ -10,7 +10,28 @@ import (
 	"github.com/corosync-go/corosync/tests/history"
 )
 
-// A snapshot from the time of two nodes boots where it reaches the witness, but no member that could correct it.
+// takeSnapshot copies the files of n2, which is one of two nodes with a witness.
+func (c cluster) takeSnapshot() {
+	c.stop(2)
+	c.sh(2, done, "cp -a /etc/corosync /run/snapshot && cp -a /var/lib/corosync /run/state && corosync")
+	c.agree(3, 2, 1, 2)
+	c.eventually(1, "corosyncctl witness status")
+}
+
+// restoreSnapshot starts n2 where it reaches the witness, but no member that could correct it. It must not get quorum until a
+// script succeeds.
+func (c cluster) restoreSnapshot(until string) {
+	c.t.Helper()
+	c.Node(2).Filter("meta l4proto udp")
+	c.sh(2, done, "rm -r /etc/corosync/* /var/lib/corosync/* && cp -a /run/snapshot/. /etc/corosync && cp -a /run/state/. /var/lib/corosync && corosync")
+	restored := c.Node(2).Watch()
+	c.eventually(2, until)
+	if list, err := decisions(restored); err != nil || slices.ContainsFunc(list, func(d history.Decision) bool { return d.Quorate }) {
+		c.t.Fatalf("the restored node has had quorum: %v %v", list, err)
+	}
+	c.Node(2).Filter()
+}
+
 func TestOldSnapshotGetsNoVote(t *testing.T) {
 	const witness = 5
 	for size := 3; size <= 4; size++ {
@@ -18,27 +39,29 @@ func TestOldSnapshotGetsNoVote(t *testing.T) {
 			c := newWitnessMachines(t, 5, 2)
 			defer c.guard(1)()
 			c.ctl(witness, done, c.invite(1, "--witness"))
-			c.stop(2)
-			c.sh(2, done, "cp -a /etc/corosync /run/snapshot && cp -a /var/lib/corosync /run/state && corosync")
-			c.agree(3, 2, 1, 2)
-			c.eventually(1, "corosyncctl witness status")
+			c.takeSnapshot()
 			for id := 3; id <= size; id++ {
 				c.ctl(id, done, c.invite(1))
 			}
 			c.eventually(witness, fmt.Sprintf("corosync-qnetd-tool -l | grep -c 'Configured node list:.*%d$' | grep -x %[1]d", size))
 			c.stop(2)
 			c.eventually(witness, fmt.Sprintf("corosync-qnetd-tool -s | grep 'clients:.*%d$'", size-1))
-
-			c.Node(2).Filter("meta l4proto udp")
-			c.sh(2, done, "rm -r /etc/corosync/* /var/lib/corosync/* && cp -a /run/snapshot/. /etc/corosync && cp -a /run/state/. /var/lib/corosync && corosync")
-			restored := c.Node(2).Watch()
-			c.eventually(2, "corosyncctl witness status | grep 'n2: no vote' || corosync-qdevice-tool -sv | grep 'Echo reply received'")
-			if list, err := decisions(restored); err != nil || slices.ContainsFunc(list, func(d history.Decision) bool { return d.Quorate }) {
-				t.Fatalf("the restored node has had quorum: %v %v", list, err)
-			}
-
-			c.Node(2).Filter()
+			c.restoreSnapshot("corosyncctl witness status | grep 'n2: no vote' || corosync-qdevice-tool -sv | grep 'Echo reply received'")
 			c.eventually(2, fmt.Sprintf("corosync-quorumtool -s | grep 'Nodes: *%d' && corosyncctl witness status", size))
 		})
 	}
+}
+
+// No member is connected to the witness, so it votes for the restored node.
+func TestOldSnapshotWaitsForAll(t *testing.T) {
+	const witness = 4
+	c := newWitnessMachines(t, 4, 2)
+	defer c.guard(1)()
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.ctl(1, done, "config set quorum.wait_for_all=1")
+	c.takeSnapshot()
+	c.ctl(3, done, c.invite(1))
+	c.ctl(1, done, "witness remove")
+	c.stop(2)
+	c.restoreSnapshot("corosyncctl witness status | grep 'n2: voting' && corosync-qdevice-tool -sv | grep 'Echo reply received'")
 }

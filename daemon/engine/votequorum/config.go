@@ -160,6 +160,9 @@ func (e *Engine) readConfig(runtime bool) error {
 			// One vote less than the nodes have: the last node standing with the device keeps quorum.
 			deviceVotes = int64(list.total) - 1
 			list.total += uint32(deviceVotes)
+		} else if deviceVotes > 0 && e.waitForAll && db.Has(keyWitness) {
+			// Upstream expects explicit votes only once it has seen them all, so the device can stand in for a missing node.
+			list.total += uint32(deviceVotes)
 		}
 	}
 	if e.evTracking {

@@ -5,11 +5,14 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
+// keyWitness marks a device that corosyncctl manages.
+const keyWitness = "quorum.device.witness"
+
 // onStandby reports a witness of corosyncctl that has no vote, and so is no quorum device. The nodes only stay connected to
 // it. Otherwise it would vote for a node with a file from the time when it had one.
 func (e *Engine) onStandby() bool {
 	votes, err := e.api.DB().GetUint32("quorum.device.votes")
-	return err == nil && votes == 0 && e.api.DB().Has("quorum.device.witness")
+	return err == nil && votes == 0 && e.api.DB().Has(keyWitness)
 }
 
 // unlessOnStandby lets a request of corosync-qdevice succeed without effect while its witness is on standby. So no ring waits for

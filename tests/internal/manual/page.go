@@ -48,7 +48,7 @@ func Read(t testing.TB, path string) *Page {
 
 // Parse parses Markdown with GitHub's tables.
 func Parse(path string, source []byte) *Page {
-	root := parser.New(parser.WithExtensions(extension.TableParser)).Parse(source)
+	root := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(source)
 	p := &Page{Path: path, Anchors: map[string]bool{}, Prose: plainText(root, source)}
 	section, inTable := "", false
 	walk(root, func(node ast.Node, entering bool) {

@@ -45,6 +45,10 @@ func (a *assessor) witness() {
 	if a.base.value(api.WitnessKey) == "" && a.file.value(api.WitnessKey) != "" && a.file.value(api.DeviceModelKey) != "" {
 		a.risk(api.RiskQuorum, "the nodes have no certificate for this witness, so it would not vote; 'corosyncctl invite --witness' adds one")
 	}
+	if managed && a.base.value(api.DeviceModelKey) != "" && a.file.value(api.DeviceModelKey) == "" {
+		a.risk(api.RiskVotes, "the nodes would disconnect from the witness, as during its replacement; "+
+			"change it with 'corosyncctl invite --witness' or 'corosyncctl witness remove'")
+	}
 	if votes && managed && a.outgrowsAbsentHalf() {
 		a.risk(api.RiskOverlap, "%s: down, and could get quorum from the witness with the old nodelist, once the members no longer need its vote; "+
 			"start or remove that first", a.absent(a.running))

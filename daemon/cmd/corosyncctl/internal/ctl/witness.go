@@ -140,7 +140,7 @@ func (s *session) witnessStatus(ctx context.Context, _ []string) error {
 	case lacking != "":
 		return fmt.Errorf("no vote on %s", lacking)
 	case !r.Voting:
-		return qdevice.Probe(ctx, r.address())
+		return qdevice.AwaitConnection(ctx, r.address())
 	}
 	return nil
 }

@@ -223,6 +223,8 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 	last, cause := s.placeWitness(ctx, w, certificate)
 	if cause == nil && hasDevice(last.text) {
 		cause = s.awaitVotes(ctx)
+	} else if cause == nil {
+		cause = qdevice.AwaitConnection(ctx, w.address())
 	}
 	if cause == nil {
 		if old.Managed && old.Host != w.Host && old.ID != w.ID {

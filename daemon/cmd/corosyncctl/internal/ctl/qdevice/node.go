@@ -23,6 +23,7 @@ const (
 	// registeredName is the name under which corosync-qdevice votes.
 	registeredName = "Qdevice"
 	probeTimeout   = 5 * time.Second
+	connectTimeout = 15 * time.Second
 )
 
 // require names the package that lacks one of the executables.
@@ -85,6 +86,21 @@ func Start(ctx context.Context, witness, port, algorithm string) error {
 		}
 	}
 	return h.Start(ctx)
+}
+
+// AwaitConnection returns why this node's corosync-qdevice is not connected to a witness, after time for a restart.
+func AwaitConnection(ctx context.Context, address string) error {
+	if err := Probe(ctx, address); err != nil {
+		return err
+	}
+	if host.Await(ctx, connectTimeout, func() bool {
+		status, _ := device().Ask(ctx, "-s") // it does not answer between two attempts
+		return field(status, "State") == "Connected"
+	}) {
+		return nil
+	}
+	return errors.New("corosync-qdevice on this node is not connected to the witness; see 'journalctl -u corosync-qdevice'. " +
+		"If 'corosync-qnetd-tool -l' on the witness shows a node with an old nodelist, power that off at once: it may have quorum")
 }
 
 // Stop ends corosync-qdevice, now and at boot, and withdraws any vote that it has left.
