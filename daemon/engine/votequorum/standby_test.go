@@ -39,7 +39,7 @@ func TestWitnessReplacesNoNodeInWaitForAll(t *testing.T) {
 		c.Form(step.members...)
 		c.check("poll", c.status(conn, c.poll(1, "dev", true)), cserr.OK)
 		c.Advance(time.Second)
-		if c.engines[1].told != step.quorate {
+		if c.Run(); c.engines[1].told != step.quorate {
 			t.Errorf("members %v: quorate is %v", step.members, !step.quorate)
 		}
 	}
