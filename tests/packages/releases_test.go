@@ -23,9 +23,14 @@ func releasePackages(t *testing.T, commit string) string {
 		release.Source(t, commit) // skips without history
 		harness.Require(t, "dh", "mandoc", "apt-ftparchive", "rpmbuild", "createrepo_c")
 		// The recipe takes its version and its list of files from git, so it needs a clone.
-		harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; cd "$0"; git checkout -q "$1"
+		clone := t.TempDir()
+		harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; git -C "$0" checkout -q "$1"`, clone, commit)
+		if commit == release.Second {
+			harness.UnpatchRuntime(t, clone)
+		}
+		harness.Run(t, "sh", "-ec", `cd "$0"; git diff --name-only | git update-index --assume-unchanged --stdin
 unset ARCH COMMIT GPG_KEY MAKEFLAGS SOURCE_DATE_EPOCH
-make package; mv dist/* "$2"`, t.TempDir(), commit, partial)
+make package; mv dist/* "$1"`, clone, partial)
 		return nil
 	}))
 	return dist

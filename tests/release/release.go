@@ -57,6 +57,12 @@ func Installed(t testing.TB, commit string) string {
 	source := Source(t, commit)
 	harness.Require(t, "make", "gcc", "/usr/include/qb/qbhdb.h")
 	return cached(t, commit+"-install-"+runtime.Version(), func(dir string) error {
+		if commit == Second {
+			copied := t.TempDir()
+			harness.Run(t, "cp", "-a", source+"/.", copied)
+			harness.UnpatchRuntime(t, copied)
+			source = copied
+		}
 		return run(source, "make", "install", "CC=gcc", "BUILDDIR="+t.TempDir(), "DESTDIR="+dir, "PREFIX=/usr", "LIBDIR=/usr/lib")
 	})
 }
