@@ -161,7 +161,7 @@ func (e *Engine) readConfig(runtime bool) error {
 			deviceVotes = int64(list.total) - 1
 			list.total += uint32(deviceVotes)
 		} else if deviceVotes > 0 && e.waitForAll && db.Has(keyWitness) {
-			// Upstream expects explicit votes only once it has seen them all, so the device can stand in for a missing node.
+			// Upstream expects explicit votes only once it has seen them all, so the device would count in place of a missing node.
 			list.total += uint32(deviceVotes)
 		}
 	}

@@ -16,9 +16,9 @@ import (
 )
 
 func main() {
-	stub := filepath.Join(os.Args[1], "start.txt")
-	overlay, _ := json.Marshal(map[string]any{"Replace": map[string]string{"libcorosync-go/core/start.c": stub}})
-	if os.WriteFile(stub, []byte("int csgo_start(void) { return 0; }\n"), 0o644) != nil ||
+	entry := filepath.Join(os.Args[1], "start.txt")
+	overlay, _ := json.Marshal(map[string]any{"Replace": map[string]string{"libcorosync-go/core/start.c": entry}})
+	if os.WriteFile(entry, []byte("int csgo_start(void) { return 0; }\n"), 0o644) != nil ||
 		os.WriteFile(filepath.Join(os.Args[1], "overlay.json"), overlay, 0o644) != nil {
 		panic("cannot write the overlay")
 	}
