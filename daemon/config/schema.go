@@ -374,7 +374,8 @@ var Schema = []Key{
 	{Name: "quorum.wait_for_all", Type: u8, Default: "0; with two_node: 1", Reload: Restart, Help: `
 		With 1, a node that starts or has lost quorum is not quorate until all expected votes are present or it joins a
 		quorate partition. This keeps a freshly started partition from fencing the rest, but the cluster cannot start
-		unattended while a node is down.`},
+		unattended while a node is down. Without this key, a node that starts counts the vote of a witness of
+		corosyncctl(8) only once it has been with a majority of the nodes, or with a node that has; 0 turns that off.`},
 	{Name: "quorum.last_man_standing", Type: u8, Default: "0", Reload: Restart, Help: `
 		With 1, a quorate partition lowers the expected votes to its own size after nodes fail. The cluster then
 		survives successive failures down to two nodes, while a minority of the configured nodes can be quorate. Use it

@@ -317,6 +317,15 @@ func (c cluster) awaitAlone(id int) {
 	c.eventually(id, "corosync-quorumtool -s | grep -cE 'Nodes: *1$|Quorate: *Yes' | grep -x 2")
 }
 
+// startAlone starts one of two nodes, and overrides its wait for the other.
+func (c cluster) startAlone(id int) {
+	c.t.Helper()
+	c.sh(id, done, "corosync")
+	c.eventually(id, "corosyncctl witness status | grep ': voting'")
+	c.sh(id, done, "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+	c.awaitAlone(id)
+}
+
 // The witness remembers neither revisions nor nodelists.
 func TestOneHalfChangesTheConfiguration(t *testing.T) {
 	const witness = 4
@@ -329,8 +338,7 @@ func TestOneHalfChangesTheConfiguration(t *testing.T) {
 	c.hasNothing(3)
 
 	c.stop(1)
-	c.sh(2, done, "corosync")
-	c.awaitAlone(2)
+	c.startAlone(2)
 	c.ctl(2, needsForce, "config set node.n2.site=south", `\[overlap\] the absent nodes may have changed`)
 	c.ctl(2, needsForce, "key rotate", `\[overlap\] the absent nodes may have changed`)
 	c.sh(1, done, "corosync")
@@ -379,8 +387,7 @@ func TestJoinKeepsTheLaterRevision(t *testing.T) {
 	c.ctl(1, done, "key rotate --accept member")
 	rotated := c.read(1, key)
 	c.stop(1)
-	c.sh(2, done, "corosync")
-	c.awaitAlone(2)
+	c.startAlone(2)
 	c.sh(1, done, "corosync")
 	c.ctl(1, needsForce, c.invite(2), `\[overwrite\] this node has revision`)
 	join := c.invite(1)

@@ -53,15 +53,39 @@ func TestOldSnapshotGetsNoVote(t *testing.T) {
 }
 
 // No member is connected to the witness, so it votes for the restored node.
-func TestOldSnapshotWaitsForAll(t *testing.T) {
+func TestOldSnapshotGetsNoQuorumFromAnUnusedWitness(t *testing.T) {
 	const witness = 4
 	c := newWitnessMachines(t, 4, 2)
 	defer c.guard(1)()
 	c.ctl(witness, done, c.invite(1, "--witness"))
-	c.ctl(1, done, "config set quorum.wait_for_all=1")
 	c.takeSnapshot()
 	c.ctl(3, done, c.invite(1))
 	c.ctl(1, done, "witness remove")
 	c.stop(2)
 	c.restoreSnapshot("corosyncctl witness status | grep 'n2: voting' && corosync-qdevice-tool -sv | grep 'Echo reply received'")
+}
+
+// n1 would win a tie, but cannot use the vote after its start.
+func TestWitnessStaysWithTheHalfThatRuns(t *testing.T) {
+	const witness = 3
+	c := newWitnessMachines(t, 3, 2)
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.ctl(1, needsForce, "config set quorum.wait_for_all=0", "a witness with wait_for_all turned off")
+	check := c.guard(2)
+	c.stop(1)
+	c.Node(1).Filter("meta l4proto udp")
+	c.sh(1, done, "corosync")
+	c.eventually(1, "corosync-qdevice-tool -sv | grep 'Echo reply received'")
+	c.sh(2, done, "corosync-quorumtool -s", "Quorate: *Yes")
+	check()
+
+	c.stop(2)
+	c.eventually(1, "corosyncctl witness status | grep 'n1: voting'")
+	c.sh(1, done, "! corosync-status --check", "majority\\s+of\\s+the\\s+nodes", "quorum.cancel_wait_for_all")
+
+	c.ctl(1, done, "remove n2 --force")
+	c.awaitAlone(1)
+	c.stop(1)
+	c.sh(1, done, "corosync")
+	c.awaitAlone(1)
 }

@@ -48,7 +48,7 @@ var serviceMutants = []codeMutant{
 	{name: "expected votes fall with the members", file: fileVoteCalc, seeds: 20, edits: []edit{
 		{"	if !byNodes {\n", "	if MUTANT {\n		allowDecrease = true\n	} else if !byNodes {\n"}}},
 	{name: "wait_for_all is forgotten", file: fileVoteCalc, seeds: 60, plan: "waiting", edits: []edit{
-		{"	if e.waitForAll && e.waitForAllStatus {", "	if !MUTANT && e.waitForAll && e.waitForAllStatus {"}}},
+		{"	if e.waitForAllStatus {", "	if !MUTANT && e.waitForAllStatus {"}}},
 	{name: "the tie breaker is everywhere", file: fileVoteCalc, seeds: 60, plan: "breakTies", edits: []edit{
 		{"		e.breakTie(e.memberWith, func(id totem.NodeID) bool { return slices.Contains(e.members, id) }, e.previous) {\n",
 			"		(MUTANT || e.breakTie(e.memberWith, func(id totem.NodeID) bool { return slices.Contains(e.members, id) }, e.previous)) {\n"}}},

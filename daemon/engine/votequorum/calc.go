@@ -93,9 +93,8 @@ func (e *Engine) setMembersExpected(expected uint32) {
 // decide says whether these votes are a quorum, and tells when the answer changed. During a sync the answer is told at its
 // end.
 func (e *Engine) decide(total uint32) {
-	if e.waitForAll && e.waitForAllStatus {
-		if total != e.us.expected {
-			e.log.Noticef("Waiting for all cluster members. Current votes: %d expected_votes: %d", total, e.us.expected)
+	if e.waitForAllStatus {
+		if e.keepsWaiting(total) {
 			return
 		}
 		e.setWaitForAllStatus(false)
@@ -126,6 +125,7 @@ func (e *Engine) decide(total uint32) {
 	if e.waitForAll {
 		e.setWaitForAllStatus(!quorate)
 	}
+	e.us.set(ipcmsg.VotequorumNodeWFAStatus, e.waitForAllStatus) // this node's own message may have restored an older value
 	if changed && !e.syncing {
 		e.announce()
 	}

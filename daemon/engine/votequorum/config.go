@@ -160,9 +160,6 @@ func (e *Engine) readConfig(runtime bool) error {
 			// One vote less than the nodes have: the last node standing with the device keeps quorum.
 			deviceVotes = int64(list.total) - 1
 			list.total += uint32(deviceVotes)
-		} else if deviceVotes > 0 && e.waitForAll && db.Has(keyWitness) {
-			// Upstream expects explicit votes only once it has seen them all, so the device would count in place of a missing node.
-			list.total += uint32(deviceVotes)
 		}
 	}
 	if e.evTracking {
@@ -172,9 +169,11 @@ func (e *Engine) readConfig(runtime bool) error {
 	e.setBarrier(e.us.expected)
 	e.publish8("two_node", e.twoNode)
 	switch {
-	case e.waitForAll && !runtime:
-		e.setWaitForAllStatus(true)
-	case !e.waitForAll && e.waitForAllAutoset && e.waitForAllStatus:
+	case e.waitForAll || e.waitForAllAutoset && e.hasVotingWitness():
+		if !runtime {
+			e.setWaitForAllStatus(true)
+		}
+	case e.waitForAllStatus:
 		e.setWaitForAllStatus(false)
 	}
 	return nil

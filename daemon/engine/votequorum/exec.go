@@ -85,7 +85,7 @@ func (e *Engine) execNodeInfo(from totem.NodeID, msg []byte, foreign bool) {
 	if !known || n == e.us || n.has(ipcmsg.VotequorumNodeFirst) || old != *n {
 		e.recalculate(allowDecrease, byNodes)
 	}
-	if e.waitForAll && !n.has(ipcmsg.VotequorumNodeWFAStatus) && n.has(ipcmsg.VotequorumNodeQuorate) {
+	if e.waitForAllStatus && e.endsWait(n) {
 		e.setWaitForAllStatus(false)
 	}
 }

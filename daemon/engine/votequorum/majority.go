@@ -17,8 +17,7 @@ func (e *Engine) Majority(nodes []totem.NodeID) bool {
 	if e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
 		device = e.qdevice.votes
 	}
-	waiting := e.waitForAll && e.waitForAllStatus
-	return !waiting && votes+device >= e.quorum && 2*votes+device > e.us.expected
+	return !e.waitForAllStatus && votes+device >= e.quorum && 2*votes+device > e.us.expected
 }
 
 // Yields reports whether Remaining takes the quorum from this node whenever the other nodes may have it. With two_node it

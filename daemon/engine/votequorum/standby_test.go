@@ -2,9 +2,7 @@ package votequorum
 
 import (
 	"testing"
-	"time"
 
-	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 )
 
@@ -25,22 +23,4 @@ func TestWitnessOnStandbyHasNoEffect(t *testing.T) {
 
 	keys{"quorum.device.votes": 1}.put(t, c.Node(1).DB)
 	c.check("poll of the same process after the standby", c.status(conn, c.poll(1, "dev", true)), cserr.NotExist)
-}
-
-func TestWitnessReplacesNoNodeInWaitForAll(t *testing.T) {
-	c := newCluster(t, 2, keys{"quorum.wait_for_all": uint8(1), "quorum.device.model": "net", "quorum.device.votes": 1, keyWitness: "w"})
-	c.Form(1)
-	conn := c.connect(1)
-	c.check("register", c.register(conn, "dev"), cserr.OK)
-	for _, step := range []struct {
-		members []totem.NodeID
-		quorate bool
-	}{{[]totem.NodeID{1}, false}, {[]totem.NodeID{1, 2}, true}, {[]totem.NodeID{1}, true}} {
-		c.Form(step.members...)
-		c.check("poll", c.status(conn, c.poll(1, "dev", true)), cserr.OK)
-		c.Advance(time.Second)
-		if c.Run(); c.engines[1].told != step.quorate {
-			t.Errorf("members %v: quorate is %v", step.members, !step.quorate)
-		}
-	}
 }

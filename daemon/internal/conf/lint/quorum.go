@@ -139,6 +139,9 @@ func (l *linter) tieBreakers(total uint64) {
 	if config.Last(l.top, "quorum.device.model").Value == "" {
 		return
 	}
+	if wait := l.option("wait_for_all"); wait.line != 0 && !wait.on() && config.Last(l.top, "quorum.device.witness").Value != "" {
+		l.permits(wait.line, "a witness with wait_for_all turned off", "it can vote for a node that starts from an old snapshot", "remove wait_for_all")
+	}
 	if s := config.Last(l.top, "quorum.device.net.algorithm"); s.Value == "test" {
 		l.permits(s.Line, "the algorithm test", "the device votes for every partition", "use ffsplit or lms")
 	}

@@ -57,6 +57,8 @@ func TestSplitBrain(t *testing.T) {
 		{"1 1 1", device + "votes: 1;}", "f:5: quorum.device.votes"},
 		{"1 1 1", device + "votes: 1;};expected_votes: 3", "set expected_votes to 4"},
 		{"1 1 1", device + "votes: 1;};expected_votes: 4", ""},
+		{"1 1", device + "votes: 1;witness: 1f;};wait_for_all: 0", "a witness with wait_for_all"},
+		{"1 1", device + "votes: 1;};wait_for_all: 0", ""},
 		{"1 1", device + "net {;algorithm: test;};}", "every partition"},
 		{"1 1", device + "votes: 1;master_wins: 1;}", ""},
 		{"1 1 1 1", device + "votes: 1;master_wins: 1;}", "master_wins"},

@@ -49,7 +49,7 @@ func examineWitness(cfg *config.Config, db *icmap.Map, report *api.WitnessReport
 		list = append(list, finding{id, "the witness has no vote, although the number of nodes is even",
 			"After an even split, neither partition is quorate.", repeatInvitation})
 	case !db.Has(api.DeviceModelKey):
-		list = append(list, finding{id, "the nodes do not connect to the witness", "It would vote for a node that is restored from an old snapshot.", repeatInvitation})
+		list = append(list, finding{id, "the nodes do not connect to the witness", "It would vote for nodes that have an old nodelist.", repeatInvitation})
 	case len(cfg.Nodes)%2 == 1 && voting:
 		list = append(list, finding{id, "the witness has a vote, although the number of nodes is odd",
 			"That raises the quorum, so a failure of the witness counts like that of a node.", repeatInvitation})

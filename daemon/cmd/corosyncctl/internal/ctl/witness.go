@@ -225,7 +225,7 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 
 // retirementAdvice is for a witness that the members have left. They cannot tell it so.
 func retirementAdvice(host string) string {
-	return fmt.Sprintf("corosync-qnetd on %s would still vote for a node that is restored from an older snapshot. "+
+	return fmt.Sprintf("corosync-qnetd on %s would still vote for nodes that have missed this change. "+
 		"Run 'systemctl disable --now corosync-qnetd' there, or close its port to the nodes if it serves other clusters.", host)
 }
 
