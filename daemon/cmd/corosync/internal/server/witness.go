@@ -42,7 +42,8 @@ type witnessKeeper struct {
 // deviceState is all that the result of api.WitnessFollow depends on.
 type deviceState struct {
 	model, algorithm, witness, host, port, cluster string
-	certificate                                    int64 // the time of its last change
+	nodes                                          string // their IDs
+	certificate                                    int64  // the time of its last change
 }
 
 // unknownState differs from every real one.
@@ -78,7 +79,7 @@ func (w *witnessKeeper) run(task api.WitnessTask, done func(api.WitnessReport)) 
 	}
 }
 
-// follow runs api.WitnessFollow after a start, after a change of the device or its certificate, and again after an error.
+// follow runs api.WitnessFollow after a start, after a change of the device, its certificate or the nodes, and again after an error.
 // So it does not undo what an administrator does to the unit.
 func (w *witnessKeeper) follow(cfg *config.Config) {
 	w.config = cfg
@@ -96,6 +97,9 @@ func (w *witnessKeeper) follow(cfg *config.Config) {
 	}
 	if state.model+state.witness == "" && w.seen != nil && w.followed == (deviceState{}) && w.report.Error == "" {
 		return
+	}
+	for i := range cfg.Nodes {
+		state.nodes += fmt.Sprintln(cfg.Nodes[i].NodeID)
 	}
 	if cfg != w.seen && w.report.Error != "" { // the change may be the repair
 		w.report.Error, w.followed = "", unknownState

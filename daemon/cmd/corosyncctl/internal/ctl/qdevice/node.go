@@ -68,7 +68,7 @@ func field(status, name string) string {
 }
 
 // Start makes corosync-qdevice run, now and at boot. It reads its keys only once, so one with another witness or
-// algorithm is restarted.
+// algorithm is restarted. So is one that has missed a change of the nodelist.
 func Start(ctx context.Context, witness, port, algorithm string) error {
 	var status string
 	h := device()
@@ -80,7 +80,8 @@ func Start(ctx context.Context, witness, port, algorithm string) error {
 		return err == nil
 	}
 	host.Await(ctx, probeTimeout, func() bool { return answers() || !h.Running() }) // it exits by itself when its votes change
-	if status != "" && (field(status, "QNetd host") != witness+":"+port || (field(status, "Algorithm") == "LMS") != (algorithm == "lms")) {
+	if status != "" && (field(status, "QNetd host") != witness+":"+port || (field(status, "Algorithm") == "LMS") != (algorithm == "lms") ||
+		missedNodelist(ctx, h)) {
 		if err := Stop(ctx); err != nil {
 			return err
 		}
