@@ -4,11 +4,16 @@ package ctl
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"testing"
 
 	"github.com/corosync-go/corosync/tests/history"
+	"github.com/corosync-go/corosync/tests/internal/harness"
+	"github.com/corosync-go/corosync/tests/netns"
 )
+
+const restoreFiles = "rm -r /etc/corosync/* /var/lib/corosync/* && cp -a /run/snapshot/. /etc/corosync && cp -a /run/state/. /var/lib/corosync"
 
 // takeSnapshot copies the files of n2, which is one of two nodes with a witness.
 func (c cluster) takeSnapshot() {
@@ -23,7 +28,7 @@ func (c cluster) takeSnapshot() {
 func (c cluster) restoreSnapshot(until string) {
 	c.t.Helper()
 	c.Node(2).Filter("meta l4proto udp")
-	c.sh(2, done, "rm -r /etc/corosync/* /var/lib/corosync/* && cp -a /run/snapshot/. /etc/corosync && cp -a /run/state/. /var/lib/corosync && corosync")
+	c.sh(2, done, restoreFiles+" && corosync")
 	restored := c.Node(2).Watch()
 	c.eventually(2, until)
 	if list, err := decisions(restored); err != nil || slices.ContainsFunc(list, func(d history.Decision) bool { return d.Quorate }) {
@@ -88,4 +93,57 @@ func TestWitnessStaysWithTheHalfThatRuns(t *testing.T) {
 	c.stop(1)
 	c.sh(1, done, "corosync")
 	c.awaitAlone(1)
+}
+
+func TestOneNodeStartsWithoutTheWitness(t *testing.T) {
+	const witness = 3
+	c := newWitnessMachines(t, 3, 2)
+	c.ctl(1, done, "config set quorum.wait_for_all=0")
+	c.ctl(1, refused, "invite --witness", "wait_for_all: 0.*first unset it")
+	c.ctl(1, done, "config unset quorum.wait_for_all")
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.Node(witness).PowerOff()
+	c.stop(2)
+	c.stop(1)
+	c.sh(1, done, "corosync")
+	c.eventually(1, "corosync-status --check | grep 'corosync-quorumtool -v 2'")
+	c.sh(1, done, "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1 && corosync-quorumtool -v 2")
+	c.awaitAlone(1)
+
+	c.sh(2, done, "corosync")
+	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *2'")
+	c.sh(1, done, "corosync-cfgtool -R")
+	c.agree(3, 2, 1, 2)
+
+	c.stop(2)
+	c.stop(1)
+	c.sh(1, done, "corosync")
+	c.eventually(1, "corosync-quorumtool -s | grep 'Nodes: *1'")
+	c.ctl(1, done, "witness remove --accept quorum,overlap")
+	c.ctl(1, done, "remove n2 --accept quorum,overlap,data,fencing")
+	c.agree(1, 1, 1)
+}
+
+// corosync-qdevice reads the nodelist before it tracks it.
+func TestNodeCatchesUpWhileItsDeviceStarts(t *testing.T) {
+	const witness = 5
+	netns.Need(t, "gcc")
+	c, dir := newWitnessMachines(t, 5, 2), t.TempDir()
+	harness.Run(t, "gcc", "-shared", "-fPIC", "-o", filepath.Join(dir, "late.so"), "testdata/late_tracking.c")
+	c.ctl(witness, done, c.invite(1, "--witness"))
+	c.takeSnapshot()
+	c.ctl(3, done, c.invite(1))
+	c.ctl(4, done, c.invite(1))
+	c.stop(2)
+	c.Node(2).Filter("meta l4proto udp")
+	c.sh(2, done, `real=$(command -v corosync-qdevice) && cp $real `+dir+` &&
+printf '#!/bin/sh\nLD_PRELOAD=%s/late.so exec %s/corosync-qdevice\n' `+dir+" "+dir+" >"+dir+`/wrapper &&
+chmod +x `+dir+"/wrapper && mount --bind "+dir+"/wrapper $real")
+	c.sh(2, done, restoreFiles+" && touch /run/hold && corosync")
+	c.eventually(2, "test -e /run/held")
+	c.Node(2).Filter()
+	c.eventually(2, "corosync-cmapctl -g nodelist.node.3.nodeid")
+	c.sh(2, done, "rm /run/hold")
+	c.eventually(witness, "corosync-qnetd-tool -l | grep -c 'Configured node list:.*4$' | grep -x 4")
+	c.eventually(2, "corosyncctl witness status")
 }

@@ -58,19 +58,23 @@ func (c *Cluster) quorumAdvice() string {
 	if c.isolated() {
 		return "Resolve quarantined first. Do not lower the expected votes: the other nodes have quorum."
 	}
-	cause, override := "", "lower the expected votes with corosync-quorumtool -e"
+	var cause string
+	var overrides []string
 	if c.key("runtime.votequorum.wait_for_all_status") == "1" {
-		cause = "wait_for_all withholds quorum until all votes are present. "
+		cause = "wait_for_all withholds quorum until all votes are present, also those of a quorum device. "
 		if c.Device != nil && c.Device.Witness && c.key("quorum.wait_for_all") != "1" {
 			cause = "After a start, the witness's vote counts only once a majority of the nodes has been present. "
 		}
-		override = "run corosync-cmapctl -s quorum.cancel_wait_for_all u8 1"
-		if c.Votes < c.Needed {
-			override += ", and lower the expected votes with corosync-quorumtool -e"
-		}
+		overrides = append(overrides, "run corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
+	}
+	if here := c.Node(c.Here); here != nil && c.Device != nil && c.Device.Votes > 0 && c.Votes < c.Needed {
+		// The expected votes cannot fall below those of the members and the device.
+		overrides = append(overrides, fmt.Sprintf("give this node the missing votes with corosync-quorumtool -v %d", here.Votes+c.Needed-c.Votes))
+	} else if c.Votes < c.Needed || cause == "" {
+		overrides = append(overrides, "lower the expected votes with corosync-quorumtool -e")
 	}
 	return cause + "Restore the missing nodes, unless this node was removed from their cluster. Only if you have confirmed that they are " +
-		"powered off and stay off, " + override + ". If they are merely unreachable, that causes split brain."
+		"powered off and stay off, " + strings.Join(overrides, ", and ") + ". If they are merely unreachable, that causes split brain."
 }
 
 // checkAbsences reports the missing nodes, grouped by cause.

@@ -65,6 +65,9 @@ func (c *Cluster) predictServices(v *StopVerdict, stay []*Node) {
 			v.refuse(riskData, "Service %s would lose more than half of its %d replicas at once, and wait for them.", name, voters)
 		default:
 			v.note("Service %s keeps %d of %d replicas.", name, len(serving), len(all))
+			if 2*len(serving) == voters && len(all)-len(serving) > 1 {
+				v.note("Stop the nodes one after another. If one leaves during the membership change for another, %s waits for them.", name)
+			}
 		}
 	}
 }

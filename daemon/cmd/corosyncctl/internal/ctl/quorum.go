@@ -13,6 +13,7 @@ import (
 
 const (
 	twoNodeKey     = "quorum.two_node"
+	waitForAllKey  = "quorum.wait_for_all"
 	expectedKey    = "quorum.expected_votes"
 	deviceVotesKey = "quorum.device.votes"
 	tieBreakerKey  = "quorum.auto_tie_breaker"
@@ -120,7 +121,7 @@ func (s *session) adviseOnQuorum(text []byte) {
 	case count(text).voters == 2 && count(text).votes == 2 && !witnessOf(text).exists() && number(text, tieBreakerKey) == 0 && value(text, "quorum.provider") != "":
 		s.note("Quorum needs both nodes. To survive the failure of one, add a witness with 'corosyncctl invite --witness'. "+
 			"For the other choices, see %s.", twoNodesPage)
-	case number(text, tieBreakerKey) != 0 && count(text).votes%2 == 1 && number(text, "quorum.wait_for_all") == 0:
+	case number(text, tieBreakerKey) != 0 && count(text).votes%2 == 1 && number(text, waitForAllKey) == 0:
 		// The key stays, because running daemons could not turn it on again.
 		s.note("auto_tie_breaker is suspended until the number of votes is even again.")
 	}

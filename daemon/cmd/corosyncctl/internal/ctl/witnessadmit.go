@@ -45,6 +45,8 @@ func witnessObstacle(state *api.State) error {
 		return fail(api.Refused, "%s is joining or being removed; complete that first", pendingNodes(text)[0])
 	case t.votes != t.nodes || t.voters != t.nodes:
 		return fail(api.Refused, "a witness needs one vote for each node; first unset quorum_votes")
+	case !w.Managed && value(text, waitForAllKey) != "" && number(text, waitForAllKey) == 0:
+		return fail(api.Refused, "with %s: 0, a witness could vote for a node that starts from an old snapshot; first unset it", waitForAllKey)
 	case len(absent) > 0:
 		return fail(api.Refused, "%s: down, but each node must get the certificate; start it, or remove it", strings.Join(absent, ", "))
 	}
