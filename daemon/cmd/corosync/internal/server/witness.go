@@ -125,7 +125,7 @@ func (d *deviceState) readCertificate() {
 }
 
 func (w *witnessKeeper) conclude(report api.WitnessReport) {
-	if report.Error != "" && report.Error != w.report.Error && w.config.Quorum.Device != "" {
+	if report.Error != "" && report.Error != w.report.Error && w.followed.model != "" {
 		w.log.Warningf("Cannot operate the witness: %s", report.Error)
 	}
 	w.report, w.retryAt, w.looking = report, w.loop.Now().Add(witnessRetry), false

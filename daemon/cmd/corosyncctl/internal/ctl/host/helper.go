@@ -86,7 +86,7 @@ func (h Helper) Start(ctx context.Context, args ...string) error {
 	if err == nil {
 		locked := time.Now().Add(lockTimeout)
 		Await(ctx, helperTimeout, func() bool {
-			_, err = h.Ask(ctx, "-s")
+			_, err = h.Status(ctx)
 			return err == nil || !h.Running() && time.Now().After(locked)
 		})
 	}
@@ -134,6 +134,15 @@ func (h Helper) Ask(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, helperTimeout)
 	defer cancel()
 	return run(ctx, append([]string{h.Name + "-tool"}, args...)...)
+}
+
+// Status returns the daemon's status. Its tool also succeeds, without output, if the daemon exits instead of responding.
+func (h Helper) Status(ctx context.Context) (string, error) {
+	status, err := h.Ask(ctx, "-s")
+	if err == nil && status == "" {
+		err = fmt.Errorf("%s has exited without a response", h.Name)
+	}
+	return status, err
 }
 
 // dropIn is the file with which Override changes the unit.

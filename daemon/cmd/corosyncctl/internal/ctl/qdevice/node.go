@@ -73,7 +73,7 @@ func Start(ctx context.Context, witness, port, algorithm string) error {
 	var status string
 	h := device()
 	answers := func() bool {
-		out, err := h.Ask(ctx, "-s")
+		out, err := h.Status(ctx)
 		if err == nil {
 			status = out
 		}
@@ -95,7 +95,7 @@ func AwaitConnection(ctx context.Context, address string) error {
 		return err
 	}
 	if host.Await(ctx, connectTimeout, func() bool {
-		status, _ := device().Ask(ctx, "-s") // it does not answer between two attempts
+		status, _ := device().Status(ctx) // it does not answer between two attempts
 		return field(status, "State") == "Connected"
 	}) {
 		return nil

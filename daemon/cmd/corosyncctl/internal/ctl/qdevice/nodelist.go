@@ -17,7 +17,7 @@ var configuredNode = regexp.MustCompile(`Node ID = (\d+)`)
 // it, so it misses a change during its start, as when a node catches up. The witness then votes for nobody.
 func missedNodelist(ctx context.Context, h host.Helper) bool {
 	return !host.Await(ctx, probeTimeout, func() bool {
-		status, err := h.Ask(ctx, "-s")
+		status, err := h.Status(ctx)
 		if err != nil {
 			return true
 		}

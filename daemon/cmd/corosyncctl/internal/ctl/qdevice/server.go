@@ -89,7 +89,7 @@ func (s *Server) keepsOptions() bool {
 }
 
 func (s *Server) query(ctx context.Context) (err error) {
-	if s.status, err = s.daemon.Ask(ctx, "-s"); err == nil && strings.HasPrefix(field(s.status, "TLS"), "Unsupported") {
+	if s.status, err = s.daemon.Status(ctx); err == nil && strings.HasPrefix(field(s.status, "TLS"), "Unsupported") {
 		return errors.New("corosync-qnetd runs without TLS; remove '-s off' from its options, and restart it")
 	}
 	return err
