@@ -107,6 +107,9 @@ func (c *cluster) play(f faultCase) {
 			c.errorf("the lock has failed over in %v, want at most %v", failover, failoverLimit)
 		}
 	}
+	if f.repair != nil {
+		f.repair(c)
+	}
 	c.recover()
 	c.checkKeys()
 	c.t.Logf("result %s: served by %v, lock failover %.1f s, split brain %v", c.subject, serving, failover.Seconds(), c.split)

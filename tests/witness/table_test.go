@@ -32,6 +32,8 @@ type faultCase struct {
 	paused byte
 	// prepare, unless nil, precedes inject, from whose start the failover time counts.
 	prepare, inject func(*cluster)
+	// repair, unless nil, undoes what cluster.recover does not.
+	repair func(*cluster)
 }
 
 func (f faultCase) String() string { return fmt.Sprintf("%s on %c", f.fault, f.owner) }
@@ -43,7 +45,7 @@ var singleCuts = []string{
 }
 
 func table() []faultCase {
-	return slices.Concat(sequences(), losses(), cuts())
+	return slices.Concat(afterSplit(), sequences(), losses(), cuts())
 }
 
 func onEitherSite(f faultCase) []faultCase {
@@ -104,28 +106,48 @@ func losses() (cases []faultCase) {
 	return cases
 }
 
-func sequences() (cases []faultCase) {
+// splitSites cuts the link between the sites, and returns the one that keeps quorum.
+func (c *cluster) splitSites() (winner string) {
+	c.switchDown = true // or the loser would be off before the vote can move
+	c.drop("AB", "BA")
+	c.await(func() error {
+		a, b := c.views[c.hosts['A'][0]], c.views[c.hosts['B'][0]]
+		if winner = "A"; b.Quorate {
+			winner = "B"
+		}
+		if a.Quorate == b.Quorate || len(a.Members)+len(b.Members) != len(c.members) {
+			return fmt.Errorf("no winner: %+v, %+v", a, b)
+		}
+		return nil
+	})
+	return winner
+}
+
+// afterSplit has the faults of the winner x that move the vote.
+func afterSplit() (cases []faultCase) {
 	for _, lost := range []string{"xW", "Wx", "xW,Wx"} {
 		var winner string
 		cases = append(cases, faultCase{
 			fault: "split, then the winner x drops " + lost, owner: 'A', outcome: quorumMoves,
-			prepare: func(c *cluster) {
-				c.switchDown = true // or the loser would be off before the vote can move
-				c.drop("AB", "BA")
-				c.await(func() error {
-					a, b := c.views[c.hosts['A'][0]], c.views[c.hosts['B'][0]]
-					if winner = "A"; b.Quorate {
-						winner = "B"
-					}
-					if a.Quorate == b.Quorate || len(a.Members)+len(b.Members) != len(c.members) {
-						return fmt.Errorf("no winner: %+v, %+v", a, b)
-					}
-					return nil
-				})
-			},
-			inject: func(c *cluster) { c.drop(strings.Split("AB,BA,"+strings.ReplaceAll(lost, "x", winner), ",")...) },
+			prepare: func(c *cluster) { winner = c.splitSites() },
+			inject:  func(c *cluster) { c.drop(strings.Split("AB,BA,"+strings.ReplaceAll(lost, "x", winner), ",")...) },
 		})
 	}
+	var killed []int
+	onKilled := func(c *cluster, script string) {
+		for _, id := range killed {
+			c.sh(id, script)
+		}
+	}
+	return append(cases, faultCase{
+		fault: "split, then corosync-qdevice of the winner crashes", owner: 'A', outcome: quorumMoves,
+		prepare: func(c *cluster) { killed = c.hosts[c.splitSites()[0]] },
+		inject:  func(c *cluster) { onKilled(c, "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid)") },
+		repair:  func(c *cluster) { onKilled(c, "corosync-qdevice >/dev/null 2>&1") },
+	})
+}
+
+func sequences() (cases []faultCase) {
 	cases = append(cases, faultCase{
 		fault: "pause B until A serves, then A drops all", owner: 'B', outcome: safeOnly,
 		prepare: func(c *cluster) {

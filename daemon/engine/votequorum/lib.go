@@ -51,11 +51,15 @@ func (e *Engine) LibInit(c service.Conn) error {
 	return nil
 }
 
-// LibExit forgets the connection. A device that goes away stays registered: its timer takes the vote.
+// LibExit forgets the connection. A device that goes away stays registered: its timer takes the vote. That of a witness ends
+// at once, because corosync-qnetd sees its connection close too, and passes the vote on.
 func (e *Engine) LibExit(c service.Conn) {
 	if cl, ok := c.Data().(*client); ok {
 		e.untrack(cl)
 		cl.gone = true
+		if cl.polls && e.hasVotingWitness() {
+			e.qdeviceExpired()
+		}
 	}
 	if e.qdeviceRegistration != nil && e.qdeviceRegistration.ID() == c.ID() {
 		e.qdeviceRegistration = nil
@@ -268,7 +272,7 @@ func (e *Engine) qdeviceUpdate(_ *client, req []byte) cserr.Error {
 }
 
 // qdevicePoll is the device's sign of life and its vote on the present membership. A vote on an older one is refused.
-func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
+func (e *Engine) qdevicePoll(cl *client, req []byte) cserr.Error {
 	m, err := ipcmsg.ParseVotequorumQdevicePollRequest(req)
 	if err != nil {
 		return cserr.InvalidParam
@@ -290,6 +294,7 @@ func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	if res != cserr.OK {
 		return res
 	}
+	cl.polls = true
 	old := e.us.flags
 	m.CastVote = e.admitVote(e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote), m.CastVote)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive, true)
