@@ -13,7 +13,9 @@ func (s *session) change(ctx context.Context, r api.Request, change edit) error 
 	r.Force, r.Accept, r.DryRun = s.force, s.accepted, true
 	a, err := s.transact(ctx, r, change)
 	if s.showPlan(a); err == nil || a.Outcome == api.NeedsForce {
-		err = s.checkDropped(ctx, a, risksOf(err))
+		var more []api.Finding
+		more, err = s.checkDropped(ctx, a, risksOf(err))
+		s.print(planText(&api.Plan{Risks: more}))
 	}
 	if err == nil && s.dryRun && a.Outcome == api.Done {
 		s.say("Dry run: all members accept the change. Nothing was changed.")

@@ -62,27 +62,27 @@ func (s *session) planRemoval(ctx context.Context, node editor.Node) (attempt, e
 		warnOfTwoNode(a.Plan)
 	}
 	if err == nil || a.Outcome == api.NeedsForce {
-		err = s.checkDropped(ctx, a, risksOf(err))
+		_, err = s.checkDropped(ctx, a, risksOf(err))
 	}
 	return a, err
 }
 
 // checkDropped finds out whether the nodes that a file omits can go, before any of them loses its vote. It reports their risks
-// together with the others of the change.
-func (s *session) checkDropped(ctx context.Context, a attempt, risks []api.Finding) error {
+// together with the others of the change, and returns those that it has added to the plan.
+func (s *session) checkDropped(ctx context.Context, a attempt, risks []api.Finding) (more []api.Finding, err error) {
 	if a.Plan == nil {
-		return s.weigh(risks...)
+		return nil, s.weigh(risks...)
 	}
 	for _, id := range a.Plan.Dropped {
 		if id == a.state.NodeID {
-			return errRemoveSelf
+			return nil, errRemoveSelf
 		}
 		r := s.retirement(id)
 		r.DryRun, r.Force = true, r.Force || !needsOneVoteEach(a.state.Text) // without its vote, its exit cannot cost quorum
 		if _, err := s.query(ctx, r); outcomeOf(err) == api.NeedsForce {
 			risks = append(risks, risksOf(err)...)
 		} else if err != nil {
-			return err
+			return nil, err
 		}
 	}
 	var gone []uint32
@@ -91,15 +91,15 @@ func (s *session) checkDropped(ctx context.Context, a attempt, risks []api.Findi
 			gone = append(gone, n.ID)
 		}
 	}
-	more, err := s.departureRisks(ctx, gone)
+	more, err = s.departureRisks(ctx, gone)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err = s.weigh(append(risks, more...)...); err == nil {
-		a.Plan.Risks = append(a.Plan.Risks, more...)
-		s.print(planText(&api.Plan{Risks: more}))
+	if err = s.weigh(append(risks, more...)...); err != nil {
+		return nil, err
 	}
-	return err
+	a.Plan.Risks = append(a.Plan.Risks, more...)
+	return more, nil
 }
 
 func (s *session) retirement(id uint32) api.Request {
