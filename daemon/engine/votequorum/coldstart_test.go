@@ -31,6 +31,8 @@ func (c *cluster) quorateWith(vote bool, members ...totem.NodeID) bool {
 	}
 	c.Advance(10 * time.Millisecond)
 	c.Run()
+	c.Advance(settleTime)
+	c.Run()
 	for _, id := range members {
 		if c.engines[id].told != c.engines[members[0]].told {
 			c.t.Fatalf("the members %v disagree on quorum", members)

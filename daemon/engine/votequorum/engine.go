@@ -142,6 +142,7 @@ type Engine struct {
 
 	regainAt clock.Instant `handover:"-"` // see leftoverTime
 	lapse    lapse         `handover:"-"`
+	settling timer         `handover:"-"` // see settleTime; the next poll starts it again
 	// pollUnannounced is set while the other members have an outdated vote of this node's quorum device.
 	pollUnannounced bool `handover:"-"`
 

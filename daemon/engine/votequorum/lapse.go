@@ -1,7 +1,5 @@
 package votequorum
 
-import "github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
-
 // lapse follows gaps in the vote of a quorum device. During one, the nodes that are missing from the next ring may have had quorum.
 // If that ring had quorum from its start, clients would take it for the only successor of the last one.
 type lapse struct {
@@ -13,15 +11,15 @@ type lapse struct {
 // admitVote reports whether the vote of a poll counts. After a gap it does so only once the smaller ring has been announced.
 func (e *Engine) admitVote(had, cast bool) bool {
 	e.lapse.recent = e.lapse.recent || !had || !cast
+	cast = !e.settles(cast && !had) && cast
 	e.lapse.withheld = cast && !e.CRules && e.syncing && e.lapse.shrunk && e.lapse.recent
 	return cast && !e.lapse.withheld
 }
 
 // endLapse follows the announcement of a ring, and counts a withheld vote.
 func (e *Engine) endLapse() {
-	if e.lapse.withheld && e.us.has(ipcmsg.VotequorumNodeQdeviceAlive) {
-		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, true)
-		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, e.sendNodeInfo(e.us)) // or the next poll sends it
+	if e.lapse.withheld {
+		e.countVote()
 	}
 	e.lapse = lapse{}
 }

@@ -18,6 +18,7 @@ func (e *Engine) SyncInit(_, members []totem.NodeID, ring totem.RingID) {
 	e.syncing = true
 	e.nodeInfoSent = false
 	e.waitForPoll = false
+	e.settling.stop()
 	e.lmsDue, e.lmsCounts, e.noticed = false, false, false
 	if len(members) > 1 {
 		e.us.set(ipcmsg.VotequorumNodeFirst, false)
