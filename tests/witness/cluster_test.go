@@ -239,8 +239,21 @@ func (c *cluster) recover() {
 	c.drop()
 	c.await(func() error {
 		c.boot()
+		c.restartCrashedWitness()
 		return c.health()
 	})
+}
+
+// restartCrashedWitness does what the unit of corosync-qnetd does. Its ffsplit dereferences the empty nodelist of a new client
+// if an old connection closes just then.
+func (c *cluster) restartCrashedWitness() {
+	if c.qnetd == "" {
+		return
+	}
+	if out, _ := c.try(c.hosts['W'][0], "corosync-qnetd-tool -s 2>&1 || true"); strings.Contains(out, "Connection refused") { // its socket is left
+		c.t.Logf("%s: corosync-qnetd has crashed", c.subject)
+		c.sh(c.hosts['W'][0], c.qnetd+" >/dev/null 2>&1")
+	}
 }
 
 // checkKeys looks for all acknowledged writes on each node.

@@ -134,16 +134,19 @@ func afterSplit() (cases []faultCase) {
 		})
 	}
 	var killed []int
-	onKilled := func(c *cluster, script string) {
-		for _, id := range killed {
-			c.sh(id, script)
-		}
-	}
 	return append(cases, faultCase{
 		fault: "split, then corosync-qdevice of the winner crashes", owner: 'A', outcome: quorumMoves,
 		prepare: func(c *cluster) { killed = c.hosts[c.splitSites()[0]] },
-		inject:  func(c *cluster) { onKilled(c, "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid)") },
-		repair:  func(c *cluster) { onKilled(c, "corosync-qdevice >/dev/null 2>&1") },
+		inject: func(c *cluster) {
+			for _, id := range killed {
+				c.sh(id, "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid)")
+			}
+		},
+		repair: func(c *cluster) {
+			for _, id := range killed {
+				c.sh(id, "corosync-qdevice >/dev/null 2>&1")
+			}
+		},
 	})
 }
 
