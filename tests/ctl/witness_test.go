@@ -237,6 +237,7 @@ func TestDeviceOfAnotherTool(t *testing.T) {
 	c.awaitDevice(4, 1, 2, 3)
 	c.ctl(1, done, "remove n3")
 	c.awaitDevice(3, 1, 2)
+	c.sh(1, done, "! grep expected_votes "+conf)
 	c.ctl(1, done, "witness remove")
 	c.sh(2, done, noDevice+" && test -e "+nodeDatabase+".before.1")
 	join := c.invite(1, "--witness")

@@ -56,8 +56,12 @@ func (d *draft) adjustQuorum(old []byte) ([]byte, error) {
 		}
 	}
 	// votequorum does not expect explicit device votes until it has seen them, so the quorum could be too low.
-	if all := after.votes + number(d.text, deviceVotesKey); hasDevice(old) && after.votes > 1 && all/2 > after.votes/2 && number(d.text, expectedKey) == 0 {
+	switch all, expected := after.votes+number(d.text, deviceVotesKey), number(d.text, expectedKey); {
+	case !hasDevice(old) || after.votes < 2:
+	case all/2 > after.votes/2 && expected == 0:
 		d.set(expectedKey, all)
+	case all/2 == after.votes/2 && all > after.votes && expected == all && added != 0: // other tools would leave it when they remove the device
+		d.unset(expectedKey)
 	}
 	switch {
 	case after.voters == before.voters:

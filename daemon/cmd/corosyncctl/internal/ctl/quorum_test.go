@@ -51,7 +51,7 @@ func TestQuorumOptionsFollowTheSize(t *testing.T) {
 		{1, "node.1.quorum_votes=2", "", "", ""},
 		{1, "quorum.auto_tie_breaker=1", "", "", ""},
 		{1, "quorum.provider=other", "", "", ""},
-		{2, device, "expected_votes=4 device.votes=1", "expected_votes=4 device.votes=1", "expected_votes=3 device.votes=1"},
+		{2, device, "expected_votes=4 device.votes=1", "expected_votes=4 device.votes=1", "device.votes=1"},
 		{1, device + "quorum.device.votes=1", "device.votes=1", "device.votes=1", "device.votes=1"},
 		{3, lms, "expected_votes=5 device.votes=2", "expected_votes=7 device.votes=3", "expected_votes=5 device.votes=2"},
 		{2, lms, "device.votes=1", "", ""},
