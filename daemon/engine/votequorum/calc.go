@@ -60,7 +60,7 @@ func (e *Engine) recalculate(allowDecrease, byNodes bool) {
 		total += n.votes
 		count++
 	})
-	if e.qdevice.votes != 0 {
+	if e.qdevice.votes != 0 && !e.witnessIsWaived() {
 		total += e.qdevice.votes
 		count++
 	}

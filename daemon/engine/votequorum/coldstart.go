@@ -10,6 +10,12 @@ import "github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 // hasVotingWitness reports a device of corosyncctl that has a vote.
 func (e *Engine) hasVotingWitness() bool { return e.qdevice.votes > 0 && e.api.DB().Has(keyWitness) }
 
+// witnessIsWaived reports that an administrator has lowered the expected votes, and that the witness has not voted since. Upstream
+// would expect its vote again at once. The other override, more votes for a node, makes corosync-qdevice exit.
+func (e *Engine) witnessIsWaived() bool {
+	return e.hasVotingWitness() && !e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) && e.us.expected < e.readNodelist().total
+}
+
 // keepsWaiting reports whether total is too little to end the wait, and logs that.
 func (e *Engine) keepsWaiting(total uint32) bool {
 	if e.waitForAll && total != e.us.expected {

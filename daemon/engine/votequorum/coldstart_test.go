@@ -109,3 +109,30 @@ func TestWitnessVotesOnlyForCurrentNodes(t *testing.T) {
 		})
 	})
 }
+
+func TestExpectedVotesOverrideADeadWitness(t *testing.T) {
+	for name, witnessFirst := range map[string]bool{"the witness returns first": true, "the node returns first": false} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, 2, withWitness(nil))
+			if !c.quorateWith(true, 1, 2) || c.quorateWith(false, 1) {
+				t.Fatal("the two failures have not cost quorum")
+			}
+			e := c.engines[1]
+			c.check("expected votes", c.status(c.connect(1), setExpected(1)), cserr.OK)
+			if c.Run(); !e.told {
+				t.Fatal("no quorum after the override")
+			}
+			if witnessFirst && !c.quorateWith(true, 1) || !witnessFirst && !c.quorateWith(false, 1, 2) || !c.quorateWith(true, 1, 2) {
+				t.Fatal("a return has cost quorum")
+			}
+			for id, e := range c.engines {
+				if got, want := e.Tally(), (Tally{Expected: 3, Quorum: 2, Present: 3, Quorate: true}); got != want {
+					t.Errorf("node %d: got %+v, want %+v", id, got, want)
+				}
+			}
+			if c.quorateWith(false, 1) {
+				t.Error("the override has outlasted the return")
+			}
+		})
+	}
+}

@@ -67,10 +67,10 @@ func (c *Cluster) quorumAdvice() string {
 		}
 		overrides = append(overrides, "run corosync-cmapctl -s quorum.cancel_wait_for_all u8 1")
 	}
-	if here := c.Node(c.Here); here != nil && c.Device != nil && c.Device.Votes > 0 && c.Votes < c.Needed {
+	if here := c.Node(c.Here); here != nil && c.Device != nil && !c.Device.Witness && c.Device.Votes > 0 && c.Votes < c.Needed {
 		// The expected votes cannot fall below those of the members and the device.
 		overrides = append(overrides, fmt.Sprintf("give this node the missing votes with corosync-quorumtool -v %d "+
-			"(undo that with corosync-cfgtool -R once they are back)", here.Votes+c.Needed-c.Votes))
+			"(once they are back, run corosync-cfgtool -R, which can interrupt quorum, and start corosync-qdevice again)", here.Votes+c.Needed-c.Votes))
 	} else if c.Votes < c.Needed || cause == "" {
 		overrides = append(overrides, "lower the expected votes with corosync-quorumtool -e")
 	}
