@@ -374,7 +374,7 @@ func (e *Engine) configChanged(_ icmap.Event, key string, _, _ icmap.Value) {
 		}
 		return
 	}
-	votes, expected := e.us.votes, e.us.expected
+	votes, expected, deviceVotes := e.us.votes, e.us.expected, e.qdevice.votes
 	// At run time readConfig logs errors and returns nil.
 	_ = e.readConfig(true)
 	e.sendNodeInfo(e.us)
@@ -384,7 +384,8 @@ func (e *Engine) configChanged(_ icmap.Event, key string, _, _ icmap.Value) {
 			e.log.Errorf("Failed to send new votes message to other nodes: %v", err)
 		}
 	}
-	if e.us.expected != expected {
+	// A node that catches up has announced the former votes of its device, so the others may expect more than it does.
+	if e.us.expected != expected || !e.CRules && (e.qdevice.votes < deviceVotes || e.onStandby()) {
 		if err := e.sendReconfigure(ipcmsg.VotequorumParamExpectedVotes, e.us.id, e.us.expected); err != nil {
 			e.log.Errorf("Failed to send expected votes message to other nodes: %v", err)
 		}
