@@ -22,19 +22,19 @@ func (m *Machine) majority(nodes []totem.NodeID) bool {
 	return m.cfg.Quorum.Majority(nodes)
 }
 
-// unconfirmedLimit returns the size of the largest frame that this node may send with a token and deliver without receipts.
-// What it delivers alone is lost if it is evicted, which a stall or its own lost messages may lead to. A frame of several
-// datagrams may never cross a lossy or narrow link, and then causes a quarantine.
-func (m *Machine) unconfirmedLimit(t *wire.Token) int {
-	const datagram = 1500
+// unconfirmedLimits returns how many frames this node may send with a token and deliver without receipts, and their largest size.
+// What it delivers alone is lost if it is evicted, so that must not exceed a visit of upstream. A stall or its own lost messages may lead
+// to an eviction. So may a frame of several datagrams, which may never cross a lossy or narrow link.
+func (m *Machine) unconfirmedLimits(t *wire.Token) (frames uint32, size int) {
 	switch {
 	case m.short == nil || m.waitingTransAck:
+		return math.MaxUint32, math.MaxInt
 	case m.detector.Probing() || m.detector.Stall(m.now) > 0 || m.short.outstanding.Overdue(t.ARU):
-		return 0
+		return 0, 0
 	case len(m.members.memb) > 2 && !m.cfg.NoQuarantine:
-		return datagram
+		return startVisit, usualFrame
 	}
-	return math.MaxInt
+	return startVisit, math.MaxInt
 }
 
 // awaitsOwnMessages reports whether new messages must stay in the send queue. If both sides of a split merge again before one has

@@ -107,3 +107,24 @@ func TestNoSequencerWithAQuorumDevice(t *testing.T) {
 		expect(t, "frames sent without the token", n.m.stats.Shortcuts.Sent, 0)
 	}
 }
+
+// The windows have grown, and the sender is cut off just as the token arrives.
+func TestLastVisitDeliversNoMoreAloneThanUpstream(t *testing.T) {
+	for _, nodes := range []int{2, 3, 5} {
+		w := weights{votes: slices.Repeat([]int{1}, nodes)}.form(t)
+		n, visit := w.node(1), 0
+		for range 5000 {
+			n.send(1000)
+		}
+		for visit <= 2*startVisit {
+			before := n.m.stats.McastTx
+			w.await("a visit", func() bool { return n.m.stats.McastTx > before })
+			visit = int(n.m.stats.McastTx - before)
+		}
+		w.drop = func(from, _ *node, _ []byte) bool { return from == n }
+		w.runFor(100 * time.Millisecond)
+		if alone := int32(n.m.Delivered().Sub(w.node(2).m.order.high)); alone <= 0 || alone > startVisit {
+			t.Errorf("%d nodes: %d frames are delivered alone", nodes, alone)
+		}
+	}
+}

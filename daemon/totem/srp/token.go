@@ -196,7 +196,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32
 		m.startRetransmit()
 	}
 	sent, last := uint32(0), m.order.safe.all
-	limit := m.unconfirmedLimit(t)
+	frames, size := m.unconfirmedLimits(t)
 	for sent < allowed && m.order.inRange(state, t.Seq.Next()) && !m.cfg.congestion().Full() {
 		var frame []byte
 		var guarantee totem.Guarantee
@@ -210,7 +210,7 @@ func (m *Machine) sendNew(t *wire.Token, allowed uint32, tokenFirst bool) uint32
 		if frame == nil {
 			break
 		}
-		if len(frame) > limit && guarantee != totem.Safe {
+		if (sent >= frames || len(frame) > size) && guarantee != totem.Safe {
 			guarantee = wire.Sequenced
 		}
 		m.order.originate(state, t, m.id, frame, guarantee)
