@@ -23,7 +23,7 @@ type flowState struct {
 }
 
 // restart forgets the last ring.
-func (f *flowState) restart() { *f = flowState{outage: outageEnding} }
+func (f *flowState) restart() { *f = flowState{outage: outage{length: tuning.Outage}} }
 
 func (f *flowState) unloadedRotation() time.Duration { return f.window.rotation.Min }
 

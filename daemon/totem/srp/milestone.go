@@ -56,31 +56,31 @@ func (s *milestone) reached(t *wire.Token, delivered seq.Num, sent, waiting uint
 }
 
 // outage distinguishes a fault that has ended from one that lets the token through now and then.
-type outage uint8
+type outage struct {
+	// length is that of the rotation that the fault has interrupted, and 0 without one.
+	length time.Duration
+	// ended is set if the token has since circulated without a delay.
+	ended bool
+}
 
-const (
-	noOutage     outage = iota
-	outageEnding        // the token has returned, or a new ring has formed
-	outageEnded         // it has since circulated without a delay
-)
-
-// rotated takes the time since the last visit, or 0 if that is unknown. A quick rotation without any work ends a stall of
-// whatever cause.
+// rotated takes the time since the last visit, or 0 if that is unknown. A slow rotation that has lost nothing is an outage too,
+// however short the pause was. A quick one without any work ends a stall of whatever cause.
 func (o *outage) rotated(took time.Duration, t *wire.Token) {
 	drained := t.FCC == 0 && t.Backlog == 0 && t.ARU == t.Seq
 	switch {
-	case took >= tuning.Outage:
-		*o = outageEnding
-	case took >= tuning.QueueDelay:
-		*o = noOutage
-	case took > 0 && (*o == outageEnding || drained):
-		*o = outageEnded
+	case took == 0:
+	case took < max(tuning.QueueDelay, o.length/10):
+		o.ended = o.length > 0 || drained || o.ended
+	case took >= tuning.Outage || t.ARUAddr == 0:
+		*o = outage{length: took}
+	default:
+		*o = outage{}
 	}
 }
 
 // progressed reports whether a visit has reached the milestone, and whether that ends an outage.
 func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent, backlog uint32) (progress, recovered bool) {
-	first, ended := !f.milestone.set, f.outage == outageEnded
+	first, ended := !f.milestone.set, f.outage.ended
 	if ended {
 		f.milestone.followOutage(t.Seq)
 	}
@@ -88,7 +88,7 @@ func (f *flowState) progressed(c *Config, t *wire.Token, delivered seq.Num, sent
 		return false, false
 	}
 	if ended {
-		f.outage = noOutage
+		f.outage = outage{}
 	}
 	return ended || !first, ended
 }
