@@ -173,8 +173,9 @@ var Schema = []Key{
 		Values:  []string{"on", "off"},
 		Refusal: "Invalid quarantine value. Should be on or off", Help: `
 		With on, a node that holds up delivery for token + consensus, or three times in a row for longer than token, is
-		excluded until it has responded reliably for a while, has restarted, or is needed for quorum. With off, such a node
-		can stall the others without limit. Setting off on all nodes ends a current quarantine. Upstream ignores the key.`},
+		excluded until it has responded reliably for a while, has restarted, or is needed for quorum. With off, only the
+		timeouts evict such a node, so it can stall the others without limit.
+		Setting off on all nodes ends a current quarantine. Upstream ignores the key.`},
 	{Name: "totem.fail_recv_const", Type: u32, Default: "2500", Unit: "rotations", Runtime: true, Help: `
 		Number of token rotations for which a node may miss the same message before it logs "FAILED TO RECEIVE" and
 		leaves the ring. With the default, it also waits until delivery has stalled for token + consensus. Another value

@@ -62,8 +62,8 @@ type Config struct {
 	CancelTokenHoldOnRetransmit bool
 	// Congestion, optional, follows the loss of messages and limits the bytes of a visit. Start.
 	Congestion Congestion
-	// Quorum, optional, lets the failure detector evict a node that stalls delivery. NoQuarantine readmits it at once
-	// [quarantine].
+	// Quorum, optional, lets the failure detector evict a node that stalls delivery. NoQuarantine leaves such a node to the
+	// timeouts [quarantine].
 	Quorum       Quorum
 	NoQuarantine bool
 	// Votes, optional, choose among the cliques of a partial partition [nodelist.node.N.quorum_votes].

@@ -114,16 +114,19 @@ func (t *paths) excuse(s pathmon.Schedule, token time.Duration, candidates []tot
 	}
 }
 
-// separateOutages keeps the outages of a node from adding up while it responds in between. libknet takes seconds to use a link
-// again, so beside a C node one stall can span several. Postponing this node's withdrawal needs more evidence than postponing
-// the peer's eviction, so that the withdrawal still comes first.
-func (t *paths) separateOutages() {
+// separateOutages keeps the outages of a node from adding up if, in between, it responds for long enough to let the ring recover. A stall
+// that spans several has another cause: a second faulty node, or libknet, which takes seconds to use a link again. Postponing this
+// node's withdrawal needs more evidence than postponing the peer's eviction, so that the withdrawal still comes first.
+func (t *paths) separateOutages(s pathmon.Schedule) {
+	streak := max(tuning.Streak, int(tuning.ProbeAfter/s.Interval))
 	for _, p := range t.all {
-		run, lost := ((p.Answered &^ p.Queued) >> 1).Run(), (p.missed &^ p.Answered).Count()
-		if lost > 0 && run >= tuning.Streak && lost >= 2*p.randomLosses() {
+		// A paused node responds to several probes at once when it resumes, and has been alive in only one of their rounds.
+		inFlight, lost := min((^p.Answered).Run(), s.Timeout), (p.missed &^ p.Answered).Count()
+		run := min(((p.Answered &^ p.Queued) >> inFlight).Run(), (p.Alive >> 1).Run())
+		if lost > 0 && run >= streak && lost >= 2*p.randomLosses() {
 			p.inconclusiveAt = p.repliedAt
 		}
-		if lost > 0 && run >= 2*tuning.Streak && lost >= 3*p.randomLosses() {
+		if lost > 0 && run >= 2*streak && lost >= 3*p.randomLosses() {
 			p.excusedAt = p.repliedAt
 		}
 	}

@@ -3,6 +3,7 @@ package detector
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/corosync-go/corosync/daemon/internal/pathmon"
 )
@@ -73,17 +74,19 @@ func TestNewcomerIsNotHealthier(t *testing.T) {
 
 func TestOutagesAreSeparated(t *testing.T) {
 	for name, c := range map[string]struct {
-		lost, queued   pathmon.Bits
-		spared, waited bool
+		lost, queued, paused pathmon.Bits
+		spared, waited       bool
 	}{
 		"outage continues":      {lost: pathmon.Latest(20)},
 		"outage has just ended": {lost: pathmon.Latest(20) << 6, spared: true},
 		"outage is over":        {lost: pathmon.Latest(20) << 10, spared: true, waited: true},
 		"queue is still full":   {lost: pathmon.Latest(20) << 10, queued: pathmon.Latest(10)},
 		"random loss":           {lost: 0x5b35 << 10},
+		"node has just resumed": {lost: pathmon.Latest(20) << 10, paused: pathmon.Latest(28) << 2},
 	} {
 		p := &path{History: history(0, ^c.lost&^1, c.queued), missed: c.lost, repliedAt: start}
-		(&paths{all: []*path{p}}).separateOutages()
+		p.Alive = ^(c.lost | c.paused)
+		(&paths{all: []*path{p}}).separateOutages(pathmon.Schedule{Interval: 100 * time.Millisecond, Timeout: 10})
 		if spared, waited := p.inconclusiveAt == start, p.excusedAt == start; spared != c.spared || waited != c.waited {
 			t.Errorf("%s: eviction postponed: %t, withdrawal postponed: %t", name, spared, waited)
 		}

@@ -185,8 +185,10 @@ func (d *Detector) countEvictions(now clock.Instant, members []totem.NodeID) {
 }
 
 // review restarts the probations of nodes that miss probes, and ends those that are over.
-func (d *Detector) review(now clock.Instant) {
+func (d *Detector) review(now, tokenAt clock.Instant) {
 	q, t := &d.quarantine, &d.progress.paths
+	// A broken ring keeps its probations, so that Needed can recall a node in time. A backlog does not: it can outlast any watchdog.
+	intact := now.Sub(d.progress.stallTo) > tuning.ProbeTimeout || now.Sub(tokenAt) < tuning.Outage
 	for _, id := range q.onProbation() {
 		r, p := q.find(id), t.find(id)
 		if d.Responds(id) {
@@ -197,7 +199,7 @@ func (d *Detector) review(now clock.Instant) {
 			d.Readmit(id, "it is down")
 		case p.worseThan(t.baseline, suspectMargin()) && p.missed&pathmon.Latest(d.Monitor.Timeout+1) != 0:
 			r.until = now.Add(r.probation)
-		case now >= r.until && d.Responds(id) && now.Sub(d.progress.stallTo) > tuning.ProbeTimeout: // the ring must have recovered first
+		case now >= r.until && d.Responds(id) && intact:
 			d.Readmit(id, "it responds reliably")
 			r.served = true
 		}

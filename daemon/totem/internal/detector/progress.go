@@ -169,9 +169,7 @@ func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, can
 		p.delayed |= 1
 	}
 	p.paths.excuse(d.Monitor.Schedule, d.cfg.Token, candidates)
-	if d.cfg.Echo && !d.allReply(candidates) {
-		p.paths.separateOutages()
-	}
+	p.paths.separateOutages(d.Monitor.Schedule)
 	overloaded := p.starved != 0 || p.paths.background > 0 && p.delayed != 0
 	p.paths.abstain(d.Monitor.Timeout, overloaded, p.culprits)
 	d.findPoorPaths(now, candidates)
@@ -179,7 +177,7 @@ func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, can
 	d.countStall(now)
 	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
 	failed = append(failed, d.separate(now, candidates)...)
-	d.review(now)
+	d.review(now, tokenAt)
 	if d.restrained(now) {
 		p.paths.thin(&d.Monitor)
 		return Advice{Failed: failed}
@@ -200,6 +198,10 @@ func (d *Detector) findPoorPaths(now clock.Instant, candidates []totem.NodeID) {
 	case !slices.ContainsFunc(p.paths.poor, candidate) && p.starved == 0 && d.unexplained(now):
 		p.paths.countQueued(timeout)
 		p.paths.compare(timeout, d.quorateWith)
+	}
+	// Both an eviction and a withdrawal for a stall rest on these findings, so nodes with different settings still agree.
+	if d.cfg.NoQuarantine {
+		p.paths.poor = p.paths.poor[:0]
 	}
 }
 
