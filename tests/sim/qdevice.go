@@ -6,6 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/service"
+	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 	"github.com/corosync-go/corosync/tests/internal/clients"
 	"github.com/corosync-go/corosync/tests/internal/faults"
@@ -21,7 +22,13 @@ type qdevice struct {
 	responded clock.Instant // when the daemon last ran
 }
 
-func (*qdevice) reply([]byte)  {}
+// reply repeats a poll that has overtaken the registration. corosync-qdevice waits for that instead.
+func (d *qdevice) reply(msg []byte) {
+	if must(ipcmsg.ParseResponseHeader(msg)).Error == cserr.NotExist {
+		d.due = 0
+	}
+}
+
 func (*qdevice) closed(string) {}
 
 func (d *qdevice) event(msg []byte) {
