@@ -3,6 +3,8 @@
 package sim
 
 import (
+	"runtime"
+	"slices"
 	"sync"
 	"testing"
 
@@ -29,20 +31,34 @@ func (h *totalHarm) compare(t *testing.T, upstream totalHarm) {
 	}
 }
 
-// The totals include all that the contract exempts: C nodes, clones, and messages that were sent with the token.
+// The totals include all that the contract exempts: C nodes, clones, and messages that were sent with the token. Each seed must
+// also keep the rules that protect commits, owners and hosts.
 func TestTotalHarm(t *testing.T) {
 	harness.Require(t, harness.Long)
+	rules := []string{"lost-commit", "two-owners", "forbidden-eviction", "early-eviction", "healthy-evicted", "late-readmission"}
 	first, seeds := seed.Range(t, 1, 2000)
-	var ours, upstream totalHarm
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		for n := range seeds {
-			upstream.add(upstreamScore(faults.DrawAny(first + n)))
-		}
-	})
-	for n := range seeds {
-		_, a := runScenario(faults.DrawAny(first+n), Options{LogLevel: -1})
-		ours.add(a.score)
+	workers := uint64(runtime.GOMAXPROCS(0))
+	var (
+		ours, upstream totalHarm
+		mu             sync.Mutex
+		wg             sync.WaitGroup
+	)
+	for worker := range workers {
+		wg.Go(func() {
+			for n := first + worker; n < first+seeds; n += workers {
+				r, a := runScenario(faults.DrawAny(n), Options{LogLevel: -1})
+				for _, v := range r.Violations {
+					if slices.Contains(rules, v.Property) {
+						t.Errorf("seed %d: %v", n, v)
+					}
+				}
+				theirs := upstreamScore(faults.DrawAny(n))
+				mu.Lock()
+				ours.add(a.score)
+				upstream.add(theirs)
+				mu.Unlock()
+			}
+		})
 	}
 	wg.Wait()
 	ours.compare(t, upstream)
