@@ -199,3 +199,15 @@ func TestTieBreakerCountsOnlyAfterTheRestart(t *testing.T) {
 		t.Errorf("after the reload: %v; after the restart: %v", reloaded, restarted)
 	}
 }
+
+func TestOnlyAnUnusedSBDMayBeDisabled(t *testing.T) {
+	for takeover, want := range map[time.Duration]bool{0: true, 30 * time.Second: false, -time.Second: false} {
+		s := stack{sbdTimeout: 5 * time.Second, pacemaker: cib{takeover: takeover}}
+		short := examineWatchdog(&config.Params{TokenMs: 3000, ConsensusMs: 3600}, 0, &s)
+		for _, advice := range []string{s.removalAdvice("two_node", 2, 2), short[0].do} {
+			if strings.Contains(advice, "disable sbd") != want {
+				t.Errorf("stonith-watchdog-timeout %v: %s", takeover, advice)
+			}
+		}
+	}
+}

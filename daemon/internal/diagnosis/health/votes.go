@@ -92,7 +92,7 @@ func (s *stack) removalAdvice(options string, nodes int, votes uint32) string {
 	case s.proxmox:
 		return advice
 	case s.sbdTimeout != 0:
-		return advice + " To keep the setting, give sbd a shared disk, or replace sbd with a power switch."
+		return advice + " To keep the setting, give sbd a shared disk, or replace sbd with a power switch." + s.unusedSBDAdvice()
 	}
 	return advice + " To keep the setting, configure and enable a fence device: a power switch, or sbd with a shared disk."
 }

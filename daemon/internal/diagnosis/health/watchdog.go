@@ -58,7 +58,15 @@ func examineWatchdog(p *config.Params, deviceWait time.Duration, s *stack) []fin
 	return []finding{{"watchdog-short", fmt.Sprintf("%s, but the sbd watchdog timeout is only %v", stall(p.Notice()), s.sbdTimeout),
 		"A single node failure can make sbd reset all surviving nodes.",
 		fmt.Sprintf("If Pacemaker's stonith-watchdog-timeout is set, first raise it to at least %d, or resources can run twice. "+
-			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed) + quorumPolicy}}
+			"Raise SBD_WATCHDOG_TIMEOUT in %s to %d, and restart each node.", 2*needed, s.sbdFile, needed) + quorumPolicy + s.unusedSBDAdvice()}}
+}
+
+// unusedSBDAdvice is empty if Pacemaker relies on the watchdog. Debian enables sbd on installation, so it may never have been set up.
+func (s *stack) unusedSBDAdvice() string {
+	if s.pacemaker.takeover != 0 {
+		return ""
+	}
+	return " If sbd was never set up, run systemctl disable sbd instead."
 }
 
 // examineTakeover reports that Pacemaker may start the resources of a node before sbd has reset it.
