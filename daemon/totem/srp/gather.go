@@ -220,7 +220,7 @@ func (m *Machine) adopt(p *proposal) bool {
 	if m.members.isEarlyRejection(&m.cfg, m.now, p) {
 		return false
 	}
-	if p.failed.has(m.id) && m.cfg.uses(ruleSettleDisputes) && m.pause.awaitsReturn(&m.cfg, m.now, &m.members, p.from) {
+	if p.failed.has(m.id) && m.cfg.uses(ruleSettleDisputes) && m.pause.awaitsReturn(&m.cfg, m.now, &m.members, p.from, m.majority) {
 		return false
 	}
 	if p.failed.has(m.id) && m.yieldsTo(p.from) {

@@ -202,8 +202,7 @@ func (s *membership) dropLeavingCandidate(p *proposal) bool {
 
 // accusesMembers reports whether merge would make node self give up further members.
 func (s *membership) accusesMembers(self totem.NodeID, p *proposal) bool {
-	return s.isFellow(self, p.from) && !p.failed.has(self) &&
-		slices.ContainsFunc(p.failed, func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) })
+	return s.isFellow(self, p.from) && slices.ContainsFunc(p.failed, func(id totem.NodeID) bool { return s.memb.has(id) && !s.failed.has(id) })
 }
 
 // agreed reports whether all nodes that have not failed have sent this node's proposal.

@@ -89,6 +89,14 @@ func TestMembershipIgnoresRejectionForOneJoinInterval(t *testing.T) {
 	expectList(t, "early", []bool{s.isEarlyRejection(&c, end-1, p), s.isEarlyRejection(&c, end, p)}, true, false)
 }
 
+func TestMembershipRecognizesAccusationsOfMembers(t *testing.T) {
+	s := gatheringOf(1, 2, 3)
+	expect(t, "another member", s.accusesMembers(1, &proposal{from: 2, failed: nodeSet{3}}), true)
+	expect(t, "this node", s.accusesMembers(1, &proposal{from: 2, failed: nodeSet{1}}), true)
+	expect(t, "an outsider", s.accusesMembers(1, &proposal{from: 2, failed: nodeSet{9}}), false)
+	expect(t, "by an outsider", s.accusesMembers(1, &proposal{from: 9, failed: nodeSet{1}}), false)
+}
+
 func TestMembershipFormsARingAloneAfterFailingToReceive(t *testing.T) {
 	s := gatheringOf(1, 2)
 	s.failToReceive(1)

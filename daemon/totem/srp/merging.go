@@ -71,9 +71,15 @@ func (p *mergePause) installed(c *Config, now clock.Instant, merged bool) {
 }
 
 // awaitsReturn reports whether to ignore a JOIN of another ring that lists this node as failed. Its sender is about to complete
-// its ring and to return. If a large cluster answered each rejection with another, they would not die out.
-func (p *mergePause) awaitsReturn(c *Config, now clock.Instant, s *membership, from totem.NodeID) bool {
-	if len(s.failed) > 0 || s.memb.has(from) || len(c.Nodes) < tuning.LargeRing {
+// its ring and to return. If each rejection were answered with another, they would not die out in a large cluster, nor on a link
+// whose delay exceeds the interval of the JOINs. A minority whose last merge has failed therefore waits for up to the consensus timeout.
+func (p *mergePause) awaitsReturn(c *Config, now clock.Instant, s *membership, from totem.NodeID, majority func([]totem.NodeID) bool) bool {
+	switch {
+	case len(s.failed) > 0 || s.memb.has(from):
+		return false
+	case s.shortLived && !majority(s.memb):
+		return true
+	case len(c.Nodes) < tuning.LargeRing:
 		return false
 	}
 	p.rejectedAt = cmp.Or(p.rejectedAt, now)

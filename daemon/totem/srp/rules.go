@@ -36,7 +36,7 @@ const (
 	// the window does not wrap around.
 	ruleWindowExcludesOwn
 	// ruleIgnoreOldDeparture: a LEAVE from before the last ring is ignored in GATHER too. Otherwise it evicts a restarted node.
-	// So is a JOIN of that age that declares members failed, as from a node whose clone has replaced it in the last ring.
+	// So is a JOIN of that age that declares members failed: it was overtaken, or a clone has replaced its sender in the last ring.
 	ruleIgnoreOldDeparture
 	// ruleSafeDelivery: a safe message waits until all members have it, and the messages of an abandoned recovery are kept,
 	// because a member that completed it may have delivered them as safe.

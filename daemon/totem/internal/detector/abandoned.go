@@ -56,6 +56,12 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	if !slices.ContainsFunc(silent, d.Replies) || !d.cfg.continues(others) || !d.cfg.Quorate(others) && slices.ContainsFunc(silent, waiting) {
 		return nil
 	}
+	// A C node adopts this node's failures, and would leave the quorum with it.
+	for _, id := range candidates {
+		if p := d.progress.paths.find(id); id != d.cfg.Self && !d.Replies(id) && (p == nil || !p.reliable()) && !slices.Contains(silent, id) {
+			silent = append(silent, id)
+		}
+	}
 	return silent
 }
 

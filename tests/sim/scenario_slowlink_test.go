@@ -1,0 +1,44 @@
+//go:build system
+
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/corosync-go/corosync/daemon/lab/fault"
+	"github.com/corosync-go/corosync/tests/internal/clients"
+	"github.com/corosync-go/corosync/tests/internal/faults"
+)
+
+// slowLink saturates the link of one node, with a queue that holds many JOINs. Frames that are sent after the fault overtake the queued ones.
+func slowLink(seed uint64, nodes, slow int, queue time.Duration) faults.Scenario {
+	s := fiveMinutes(seed, nodes, 10_000, fault.Fault{Kind: fault.Saturated, Node: slow, Percent: 102, Delay: queue, BitsPerSecond: 10_000_000})
+	s.Faults = append(s.Faults, fault.Fault{Kind: fault.Jitter, Node: slow, Delay: 100 * time.Millisecond})
+	s.Token, s.Duration, s.Writer = time.Second, 40*time.Second, slow
+	return s
+}
+
+func TestFailedMergesOverASlowLinkEnd(t *testing.T) {
+	t.Parallel()
+	for n := range 36 {
+		nodes := []int{3, 5}[n%2]
+		s := slowLink(uint64(n), nodes, 1+n%3, []time.Duration{400, 800}[n/2%2]*time.Millisecond)
+		s.Transport = []string{"knet", "udpu", "udp"}[n/4%3]
+		if r, _ := available(t, s); r.Rings > 20*nodes {
+			t.Errorf("seed %d: %d rings per node: %v", n, r.Rings/nodes, s)
+		}
+	}
+}
+
+// On udpu, the slow node cannot probe the C node, which would adopt its list of failed nodes.
+func TestSlowNodeTakesNoCNodeWithIt(t *testing.T) {
+	t.Parallel()
+	for n := range 12 {
+		s := slowLink(uint64(n), 5, 1+n%2, 800*time.Millisecond)
+		s.Transport, s.CNodes = "udpu", []int{3 + n%3}
+		if _, a := available(t, s); a.score.Resets.Pacemaker != clients.SetOf(s.Writer) || !a.score.Owners.Empty() {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}
