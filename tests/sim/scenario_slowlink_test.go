@@ -42,3 +42,18 @@ func TestSlowNodeTakesNoCNodeWithIt(t *testing.T) {
 		}
 	}
 }
+
+// Between its outages the link loses packets, so that only some of the nodes see an outage end.
+func TestFlappingLossyNodeYieldsFirst(t *testing.T) {
+	t.Parallel()
+	for n := range 60 {
+		s := fiveMinutes(uint64(n), 3+n%3, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: float64(8 + n%13)})
+		down := s.FailureTimeout() * 3 / 4
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: time.Duration(70+n*4) * time.Millisecond},
+			fault.Fault{Kind: fault.Flap, Node: 2, Down: down, Period: down + 2*time.Second})
+		s.Duration = 25 * time.Second
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum() > time.Second || a.score.Resets.Hosts() != clients.SetOf(2) {
+			t.Errorf("seed %d: %v: quorum for %v after the eviction, %v", n, s, a.run.StaleQuorum(), a.score)
+		}
+	}
+}

@@ -36,6 +36,7 @@ const (
 	HealthExcluded                          // the receiver is in quarantine
 	HealthIsolated                          // the sender has withdrawn into a ring of its own
 	HealthSeparates                         // the sender takes part in a separation of two halves
+	HealthExcused                           // the sender does not count the stall so far against the receiver
 )
 
 // Has reports whether a flag is set.

@@ -25,9 +25,11 @@ func (d *Detector) abandoned(now clock.Instant, candidates []totem.NodeID) []tot
 	if now < d.stallsAt() || now.Sub(max(since, d.progress.settledAt)) < limit || d.cfg.Quorate == nil {
 		return nil
 	}
+	// Two nodes can see different losses on one path, and a single accuser whose clock still runs can evict this node.
+	accused := slices.ContainsFunc(d.progress.paths.all, func(p *path) bool { return d.accuses(now, p) && now.Sub(p.excusedUsAt) >= limit })
 	silent := slices.DeleteFunc(slices.Clone(candidates), func(id totem.NodeID) bool {
 		p := d.progress.paths.find(id)
-		if p == nil || p.misses() < tuning.PoorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit {
+		if p == nil || p.misses() < tuning.PoorMargin || d.Responds(id) || d.terms.of(id) == nil || now.Sub(p.excusedAt) < limit && !accused {
 			return true
 		}
 		if installed := d.quarantine.since; installed > since && !p.failsAfter(&d.Monitor, now, installed) {

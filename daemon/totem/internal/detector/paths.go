@@ -31,6 +31,8 @@ type path struct {
 	// inconclusiveAt is the last reply at which this node could not tell a fault of the peer from its own. That postpones only the
 	// peer's eviction, and not this node's withdrawal.
 	inconclusiveAt clock.Instant
+	// excusedUsAt is the last report in which the peer did not count the stall against this node.
+	excusedUsAt clock.Instant
 
 	report     wire.Health
 	reportedAt clock.Instant

@@ -337,6 +337,9 @@ func (d *Detector) Report(now clock.Instant, to totem.NodeID, round uint8) wire.
 	if d.Quarantined(now, to) {
 		h.Flags |= wire.HealthExcluded
 	}
+	if p := d.progress.paths.find(to); p != nil && now.Sub(max(p.excusedAt, p.inconclusiveAt)) <= tuning.Grace/2+2*d.Monitor.Interval {
+		h.Flags |= wire.HealthExcused
+	}
 	return h
 }
 
@@ -355,7 +358,9 @@ func (d *Detector) Probed(now clock.Instant, from totem.NodeID, member bool, h *
 		d.Suspicion.replied(now, from)
 	}
 	if path := p.paths.find(from); path != nil {
-		path.report, path.reportedAt = *h, now
+		if path.report, path.reportedAt = *h, now; h.Flags.Has(wire.HealthExcused) {
+			path.excusedUsAt = now
+		}
 		running := pathmon.Latest(int(min(h.Uptime/d.Monitor.Interval, pathmon.Slots))) // a daemon does not answer for its predecessor
 		path.watched, path.Sent, path.missed = path.watched&(running|1), path.Sent&running, path.missed&running
 		if !member {
