@@ -3,6 +3,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -54,6 +55,25 @@ func TestFlappingLossyNodeYieldsFirst(t *testing.T) {
 		s.Duration = 25 * time.Second
 		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum() > time.Second || a.score.Resets.Hosts() != clients.SetOf(2) {
 			t.Errorf("seed %d: %v: quorum for %v after the eviction, %v", n, s, a.run.StaleQuorum(), a.score)
+		}
+	}
+}
+
+// The node withdraws by its own clock before the others have seen it miss a probe after the deadline.
+func TestSlowNodeIsQuarantinedAfterItsWithdrawal(t *testing.T) {
+	t.Parallel()
+	for n := range 12 {
+		delay := time.Duration(600+50*n) * time.Millisecond
+		s := fiveMinutes(uint64(n), 3, 200, fault.Fault{Kind: fault.Delay, Node: 3, Delay: delay})
+		s.Faults, s.Duration = append(s.Faults, fault.Fault{Kind: fault.Jitter, Node: 3, Delay: delay * 3 / 2}), time.Minute
+		_, a := runScenario(s, Options{LogLevel: -1})
+		trace := a.run.Traces[0]
+		left := slices.IndexFunc(trace, func(e clients.Event) bool { return e.Kind == clients.Left })
+		if left < 0 {
+			t.Fatalf("seed %d: %v: no eviction", n, s)
+		}
+		if after := faults.MeasureGaps(a.run.Commits(1), trace[left].At, a.run.To); after.Stalled > 0 {
+			t.Errorf("seed %d: %v: stalled for %v after the eviction", n, s, after.Stalled)
 		}
 	}
 }

@@ -250,7 +250,10 @@ func (r *recoveryState) ringAnnounced(ring totem.RingID) { r.announced = ring }
 func (r *recoveryState) memberInstalled() { r.installedBy++ }
 
 // completable reports whether this node may install the ring without the last token.
-func (r *recoveryState) completable() bool { return r.installedBy != 0 && r.rotationCount != 0 }
+func (r *recoveryState) completable() bool { return r.installedBy != 0 && r.ending() }
+
+// ending reports whether the next token may complete the recovery.
+func (r *recoveryState) ending() bool { return r.rotationCount != 0 }
 
 // abandon gives up the ring being formed, if any. The old one stays saved for the next attempt.
 func (r *recoveryState) abandon() { r.originated = false }

@@ -1,6 +1,7 @@
 package srp
 
 import (
+	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -35,6 +36,9 @@ const echoIDs = 32
 // probeRound is the timer of the path monitor, and so of the detector.
 func (m *Machine) probeRound() {
 	advice := m.detector.Round(m.now, m.order.tokenAt, m.members.candidates())
+	if len(advice.Failed) > 0 && m.awaitsLastToken(advice.Failed) {
+		advice.Failed = nil
+	}
 	if len(advice.Failed) > 0 {
 		m.log.Noticef("Delivery has stalled for %d ms, declaring the nodes failed that respond poorly:%s.",
 			(m.cfg.Token + m.cfg.Consensus).Milliseconds(), list("", advice.Failed))
@@ -65,6 +69,12 @@ func (m *Machine) probeRound() {
 			m.send(id, m.members.appendDismissal(m.control.spare(), m.id, id))
 		}
 	}
+}
+
+// awaitsLastToken reports whether a majority postpones an eviction because the recovery is about to end. Otherwise only some of the healthy
+// members would install the ring, and their clients would see each other leave.
+func (m *Machine) awaitsLastToken(failed []totem.NodeID) bool {
+	return m.recovering() && m.recovery.ending() && m.majority(slices.DeleteFunc(m.members.candidates(), nodeSet(failed).has))
 }
 
 // sendProbe pads the trailer to size bytes.

@@ -180,6 +180,10 @@ func (d *Detector) countEvictions(now clock.Instant, members []totem.NodeID) {
 			if r.evicted = r.until != 0 || r.chargedAt > d.progress.since; r.evicted {
 				r.evictions++
 			}
+			// A slow node can withdraw before its late responses show that its time is up. It would return at once.
+			if r.evicted && d.Replies(r.id) && d.Monitor.Path(r.id).Late&pathmon.Latest(d.Monitor.Timeout) != 0 {
+				d.impose(now, r, members)
+			}
 		}
 	}
 }
