@@ -99,8 +99,8 @@ const (
 	LargeRing Nodes = 8
 	// ReturnWait, in intervals of the JOINs, lets a node of such a cluster complete a ring without this one, and propose the merge again.
 	ReturnWait Times = 8
-	// BriefRun is two rounds of probes. A node that runs for longer between its pauses is told of an eviction.
-	BriefRun time.Duration = 200 * time.Millisecond
+	// BriefRun is the round trip of the slowest useful link. A node that runs for longer between its pauses is told of an eviction.
+	BriefRun time.Duration = time.Second
 )
 
 // Token shortcuts
