@@ -89,7 +89,8 @@ func (b *backoff) active(now clock.Instant, state State) bool {
 
 // avoids reports whether a merge with a node has to wait.
 func (m *Machine) avoids(id totem.NodeID) bool {
-	return m.backoff.active(m.now, m.members.state) || m.collecting() || slices.Contains(m.detector.Separated(), id)
+	return m.backoff.active(m.now, m.members.state) || m.collecting() || m.justInstalled() && m.besideC() ||
+		slices.Contains(m.detector.Separated(), id)
 }
 
 // silent reports whether multicasts stay on this node. Other nodes would start a merge, and wait for this one.

@@ -45,3 +45,14 @@ func (m *Machine) completeRecovery() {
 func (m *Machine) recovering() bool {
 	return m.members.state == Recovery && m.now.Sub(m.order.tokenAt) < m.flow.tokenOverdue(m.members.state)
 }
+
+// installing reports whether some members may have installed a ring that others have yet to. A C node cannot complete a recovery
+// without the token, and an announcement can be lost. So evictions wait for that token, at most until the token timeout.
+func (m *Machine) installing() bool {
+	return m.members.state == Recovery && m.recovery.ending() || m.justInstalled()
+}
+
+// justInstalled reports whether the token has yet to return since this node installed its ring.
+func (m *Machine) justInstalled() bool {
+	return m.members.state == Operational && len(m.members.memb) > 1 && m.order.tokenAt <= m.detector.InstalledAt()
+}

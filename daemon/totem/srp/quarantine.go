@@ -1,7 +1,6 @@
 package srp
 
 import (
-	"slices"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
@@ -35,10 +34,7 @@ const echoIDs = 32
 
 // probeRound is the timer of the path monitor, and so of the detector.
 func (m *Machine) probeRound() {
-	advice := m.detector.Round(m.now, m.order.tokenAt, m.members.candidates())
-	if len(advice.Failed) > 0 && m.awaitsLastToken(advice.Failed) {
-		advice.Failed = nil
-	}
+	advice := m.detector.Round(m.now, m.order.tokenAt, m.members.candidates(), m.installing())
 	if len(advice.Failed) > 0 {
 		m.log.Noticef("Delivery has stalled for %d ms, declaring the nodes failed that respond poorly:%s.",
 			(m.cfg.Token + m.cfg.Consensus).Milliseconds(), list("", advice.Failed))
@@ -71,12 +67,6 @@ func (m *Machine) probeRound() {
 	}
 }
 
-// awaitsLastToken reports whether a majority postpones an eviction because the recovery is about to end. Otherwise only some of the healthy
-// members would install the ring, and their clients would see each other leave.
-func (m *Machine) awaitsLastToken(failed []totem.NodeID) bool {
-	return m.recovering() && m.recovery.ending() && m.majority(slices.DeleteFunc(m.members.candidates(), nodeSet(failed).has))
-}
-
 // sendProbe pads the trailer to size bytes.
 func (m *Machine) sendProbe(to totem.NodeID, round uint8, flags wire.HealthFlags, size int) {
 	h := m.detector.Report(m.now, to, round)
@@ -97,7 +87,11 @@ func (m *Machine) receiveProbe(from totem.NodeID, trailer []byte, foreign bool) 
 	if from == 0 || from == m.id || !m.cfg.uses(ruleDetector) || !h.Parse(trailer, foreign) {
 		return false
 	}
-	m.detector.Probed(m.now, from, m.members.memb.has(from), &h)
+	member := m.members.memb.has(from)
+	if member && h.Ring.Rep != 0 && later(m.recovery.oldRing.Seq, h.Ring.Seq) {
+		h.Flags &^= wire.HealthExcluded // the probe has been overtaken by this node's readmission
+	}
+	m.detector.Probed(m.now, from, member, &h)
 	m.followIsolation()
 	// While merges keep failing, no other frame tells an evicted node that the others have continued without it.
 	if h.Ring.Rep != 0 {

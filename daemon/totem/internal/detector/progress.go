@@ -121,7 +121,8 @@ type Advice struct {
 }
 
 // Round runs a round of the monitor. tokenAt is the last token, and candidates are the members, or those of the ring being formed.
-func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) (a Advice) {
+// Nobody is evicted while the members are installing a ring.
+func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID, installing bool) (a Advice) {
 	p, m := &d.progress, &d.Monitor
 	lateness := m.Pause.Since(d.NextRound(now))
 	if lateness > tuning.ProbeTimeout && (d.Probing() || now >= d.stallsAt()) {
@@ -147,7 +148,7 @@ func (d *Detector) Round(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 	}
 	if m.Begin(now); m.Pending(pathmon.Detector) {
 		p.paths.begin(m, targets)
-		a = d.judge(now, tokenAt, lateness, candidates)
+		a = d.judge(now, tokenAt, lateness, candidates, installing)
 		d.endFruitlessProbes(now)
 	}
 	a.Probe = m.Send(now)
@@ -160,7 +161,7 @@ func (d *Detector) keepProbing(now clock.Instant) {
 }
 
 // judge evaluates the probes so far. lateness is that of this round.
-func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, candidates []totem.NodeID) Advice {
+func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, candidates []totem.NodeID, installing bool) Advice {
 	p := &d.progress
 	if p.roundAt, p.starved = now, p.starved<<1; lateness > tuning.QueueDelay {
 		p.starved |= 1
@@ -175,7 +176,11 @@ func (d *Detector) judge(now, tokenAt clock.Instant, lateness time.Duration, can
 	d.findPoorPaths(now, candidates)
 	p.culprits = slices.DeleteFunc(slices.Clone(p.paths.poor), func(id totem.NodeID) bool { return !d.confirmed(now, id) })
 	d.countStall(now)
-	failed := append(d.blame(now, tokenAt, candidates), d.abandoned(now, candidates)...)
+	var failed []totem.NodeID
+	if !installing {
+		failed = d.blame(now, tokenAt, candidates)
+	}
+	failed = append(failed, d.abandoned(now, candidates)...)
 	failed = append(failed, d.separate(now, candidates)...)
 	d.review(now, tokenAt)
 	if d.restrained(now) {

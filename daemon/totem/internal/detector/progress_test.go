@@ -17,7 +17,7 @@ func roundsInStall(cfg Config, rounds int) (times []clock.Instant) {
 	d.Progress(start, false)
 	for now := start; len(times) < rounds; {
 		now = d.NextRound(now)
-		if len(d.Round(now, start, cfg.Nodes).Probe) > 0 {
+		if len(d.Round(now, start, cfg.Nodes, false).Probe) > 0 {
 			times = append(times, now)
 		}
 	}

@@ -54,6 +54,9 @@ func (h *quarantine) installed(now clock.Instant, members, failed []totem.NodeID
 	h.contacted, h.withdrawn, h.since = h.contacted[:0], h.withdrawn[:0], now
 }
 
+// InstalledAt returns when the last ring was installed.
+func (d *Detector) InstalledAt() clock.Instant { return d.quarantine.since }
+
 // Contacted takes a node whose frame proposes a membership change.
 func (d *Detector) Contacted(from totem.NodeID) {
 	if !d.cfg.Off {

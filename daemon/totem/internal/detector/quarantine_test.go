@@ -48,7 +48,7 @@ func TestIsolationAfterTheAccuserCrashes(t *testing.T) {
 	} {
 		d, now := isolatedBy(2000)
 		for end := now.Add(d.cfg.detection()); now < end; now = d.NextRound(now) {
-			if d.Round(now, now, []totem.NodeID{1000}); d.Watches(3000) && c.reply != 0 {
+			if d.Round(now, now, []totem.NodeID{1000}, false); d.Watches(3000) && c.reply != 0 {
 				d.Probed(now, 3000, false, &wire.Health{Flags: c.reply, Round: d.Monitor.Round()})
 			}
 		}

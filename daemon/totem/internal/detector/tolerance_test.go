@@ -49,7 +49,7 @@ func TestLargeRingKeepsProbingOnlyAfterALostProbe(t *testing.T) {
 		d.Progress(start, false)
 		now, rounds := d.NextRound(start), 0
 		for lose := c.lost; rounds == 0 || d.Probing(); now = min(d.NextRound(now), now.Add(50*ms)) {
-			probes := d.Round(now, now, cfg.Nodes).Probe
+			probes := d.Round(now, now, cfg.Nodes, false).Probe
 			for _, p := range probes {
 				if !lose {
 					d.Responded(now.Add(ms), p.To, p.ID, false)
