@@ -97,11 +97,17 @@ func TestOutvotedNodesGiveUpQuorum(t *testing.T) {
 	}
 }
 
-// A daemon can report its loss of quorum only while it runs. The stonith-watchdog-timeout that docs/timeouts.md advises, together
-// with no-quorum-policy=suicide, must allow for that.
+// advisedReset is the time that no-quorum-policy=suicide may take.
+const advisedReset = 4 * time.Second
+
+// advisedTakeover is the stonith-watchdog-timeout that docs/timeouts.md advises.
+func advisedTakeover(s faults.Scenario) time.Duration {
+	return 2 * (s.FailureTimeout() + 5*time.Second)
+}
+
+// A daemon can report its loss of quorum only while it runs. The advice must allow for that.
 func TestAdvisedFencingOutlastsStaleQuorum(t *testing.T) {
 	t.Parallel()
-	const reset = 4 * time.Second
 	seeds := []uint64{166, 350, 358, 568} // these need the policy
 	first, count := seed.Range(t, 1, seedCount(16))
 	for n := range count {
@@ -109,9 +115,9 @@ func TestAdvisedFencingOutlastsStaleQuorum(t *testing.T) {
 	}
 	for _, n := range seeds {
 		s := intermittent(n, 50)
-		takeover := 2 * (s.FailureTimeout() + 5*time.Second)
+		takeover := advisedTakeover(s)
 		s.Duration = 2 * takeover
-		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum()+reset >= takeover {
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.run.StaleQuorum()+advisedReset >= takeover {
 			t.Errorf("seed %d: %v: quorum outlasts the eviction by %v", n, s, a.run.StaleQuorum())
 		}
 	}

@@ -77,3 +77,35 @@ func TestSlowNodeIsQuarantinedAfterItsWithdrawal(t *testing.T) {
 		}
 	}
 }
+
+// farLink delays the packets of one node by up to 2.5 times a delay, and loses some.
+func farLink(seed uint64, nodes, far int, delay time.Duration) faults.Scenario {
+	s := fiveMinutes(seed, nodes, 200, fault.Fault{Kind: fault.Delay, Node: far, Delay: delay})
+	s.Faults = append(s.Faults, fault.Fault{Kind: fault.Jitter, Node: far, Delay: delay * 3 / 2}, fault.Fault{Kind: fault.Loss, Node: far, Percent: 5})
+	s.Duration, s.Writer = 40*time.Second, far
+	return s
+}
+
+// The eviction, or a late JOIN of the evicted node, meets the last rotation of a recovery. A C node cannot complete that without the token.
+func TestEvictionOverASlowLinkSparesCNodes(t *testing.T) {
+	t.Parallel()
+	for n := range 60 {
+		s := farLink(uint64(n), 5, 4, time.Duration(550+10*n)*time.Millisecond)
+		s.Transport, s.CNodes = []string{"knet", "udpu"}[n%2], []int{[]int{1, 5}[n/2%2]}
+		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Resets.Among(clients.SetOf(s.Healthy()...)).Hosts().Empty() {
+			t.Errorf("seed %d: %v: %v", n, s, a.score)
+		}
+	}
+}
+
+// The node runs too briefly for any round trip, so it cannot be told of its eviction.
+func TestPausingNodeBehindASlowLinkWithdraws(t *testing.T) {
+	t.Parallel()
+	for n := range uint64(32) {
+		s := faults.DrawCompound(2394)
+		s.Seed, s.Duration = s.Seed+n, 20*time.Second
+		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Owners.Empty() {
+			t.Errorf("seed %d: %v: %v", s.Seed, s, a.score)
+		}
+	}
+}

@@ -31,12 +31,13 @@ func (h *totalHarm) compare(t *testing.T, upstream totalHarm) {
 	}
 }
 
-// The totals include all that the contract exempts: C nodes, clones, and messages that were sent with the token. Each seed must
-// also keep the rules that protect commits, owners and hosts.
-func TestTotalHarm(t *testing.T) {
+// searchHarm plays scenarios with both rules, and compares the totals. They include all that the contract exempts: C nodes, clones,
+// and messages that were sent with the token. check gets each seed's violations of the rules that protect commits, owners and hosts.
+func searchHarm(t *testing.T, count uint64, draw func(uint64) faults.Scenario, check func(faults.Scenario, []Violation, availability, clients.Score)) {
+	t.Helper()
 	harness.Require(t, harness.Long)
 	rules := []string{"lost-commit", "two-owners", "forbidden-eviction", "early-eviction", "healthy-evicted", "late-readmission"}
-	first, seeds := seed.Range(t, 1, 2000)
+	first, seeds := seed.Range(t, 1, count)
 	workers := uint64(runtime.GOMAXPROCS(0))
 	var (
 		ours, upstream totalHarm
@@ -46,13 +47,9 @@ func TestTotalHarm(t *testing.T) {
 	for worker := range workers {
 		wg.Go(func() {
 			for n := first + worker; n < first+seeds; n += workers {
-				r, a := runScenario(faults.DrawAny(n), Options{LogLevel: -1})
-				for _, v := range r.Violations {
-					if slices.Contains(rules, v.Property) {
-						t.Errorf("seed %d: %v", n, v)
-					}
-				}
-				theirs := upstreamScore(faults.DrawAny(n))
+				r, a := runScenario(draw(n), Options{LogLevel: -1})
+				theirs := upstreamScore(draw(n))
+				check(draw(n), slices.DeleteFunc(r.Violations, func(v Violation) bool { return !slices.Contains(rules, v.Property) }), a, theirs)
 				mu.Lock()
 				ours.add(a.score)
 				upstream.add(theirs)
@@ -62,4 +59,27 @@ func TestTotalHarm(t *testing.T) {
 	}
 	wg.Wait()
 	ours.compare(t, upstream)
+}
+
+func TestTotalHarm(t *testing.T) {
+	searchHarm(t, 2000, faults.DrawAny, func(s faults.Scenario, violations []Violation, _ availability, _ clients.Score) {
+		for _, v := range violations {
+			t.Errorf("seed %d: %v", s.Seed, v)
+		}
+	})
+}
+
+// A node that hardly runs and is also cut off loses quorum only by its own timeouts. With sbd's default timeout it can be a second
+// owner, but only where it is one with upstream's rules, and never with the advised timeouts.
+func TestCompoundHarm(t *testing.T) {
+	searchHarm(t, 500, faults.DrawCompound, func(s faults.Scenario, violations []Violation, a availability, upstream clients.Score) {
+		for _, v := range violations {
+			if v.Property != "two-owners" || a.score.Owners != upstream.Owners {
+				t.Errorf("seed %d: %v", s.Seed, v)
+			}
+		}
+		if stale := a.run.StaleQuorum(); stale+advisedReset >= advisedTakeover(s) && !slices.Contains(s.CNodes, s.Writer) {
+			t.Errorf("seed %d: %v: quorum outlasts the eviction by %v", s.Seed, s, stale)
+		}
+	})
 }
