@@ -163,6 +163,16 @@ func sequences() (cases []faultCase) {
 			c.signal('B', "CONT")
 		},
 	})
+	cases = append(cases, faultCase{
+		fault: "off B, then corosync-qdevice of A crashes and restarts", owner: 'A', outcome: oneServes,
+		prepare: func(c *cluster) {
+			c.powerOff(c.hosts['B']...)
+			c.pass(5 * token)
+		},
+		inject: func(c *cluster) {
+			c.sh(c.hosts['A'][0], "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid); sleep 0.1; corosync-qdevice >/dev/null 2>&1")
+		},
+	})
 	for _, loss := range []struct {
 		name   string
 		inject func(*cluster)

@@ -13,7 +13,7 @@ import (
 )
 
 func withWitness(more keys) keys {
-	all := keys{"quorum.device.model": "net", "quorum.device.votes": 1, keyWitness: "w"}
+	all := keys{"quorum.device.model": "net", "quorum.device.votes": 1, keyQnetdHost: "w", keyWitness: "w"}
 	maps.Copy(all, more)
 	return all
 }
@@ -31,7 +31,7 @@ func (c *cluster) quorateWith(vote bool, members ...totem.NodeID) bool {
 	}
 	c.Advance(10 * time.Millisecond)
 	c.Run()
-	c.Advance(settleTime)
+	c.Advance(c.engines[members[0]].overlap() + noticeTime)
 	c.Run()
 	for _, id := range members {
 		if c.engines[id].told != c.engines[members[0]].told {

@@ -142,7 +142,9 @@ type Engine struct {
 
 	regainAt clock.Instant `handover:"-"` // see leftoverTime
 	lapse    lapse         `handover:"-"`
-	settling timer         `handover:"-"` // see settleTime; the next poll starts it again
+	// See settle.go. In a successor process, the next poll starts the wait again.
+	settling  timer         `handover:"-"`
+	settlesAt clock.Instant `handover:"-"`
 	// pollUnannounced is set while the other members have an outdated vote of this node's quorum device.
 	pollUnannounced bool `handover:"-"`
 
@@ -242,6 +244,7 @@ func (e *Engine) Exit() {
 	e.config = nil
 	e.lmsTimer.stop()
 	e.qdeviceTimer.stop()
+	e.endSettling()
 	e.agreement.stop()
 	e.notice.stop()
 }

@@ -51,6 +51,7 @@ func (e *Engine) withoutDevice() {
 
 // refusedLate takes a poll without a vote for the previous ring. corosync-qdevice confirms it to the server like any other.
 func (e *Engine) refusedLate() {
+	e.endSettling()
 	e.lapse.recent = e.lapse.recent || e.syncing
 	if e.syncing && !e.CRules && e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
 		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, false)

@@ -57,8 +57,8 @@ func (e *Engine) LibExit(c service.Conn) {
 	if cl, ok := c.Data().(*client); ok {
 		e.untrack(cl)
 		cl.gone = true
-		if cl.polls && e.hasVotingWitness() {
-			e.qdeviceExpired()
+		if cl.polls {
+			e.deviceCrashed()
 		}
 	}
 	if e.qdeviceRegistration != nil && e.qdeviceRegistration.ID() == c.ID() {
@@ -245,6 +245,7 @@ func (e *Engine) qdeviceUnregister(_ *client, req []byte) cserr.Error {
 		return res
 	}
 	e.qdeviceTimer.stop()
+	e.endSettling()
 	e.waitForPoll = false
 	e.us.set(ipcmsg.VotequorumNodeQdeviceRegistered|ipcmsg.VotequorumNodeQdeviceAlive|
 		ipcmsg.VotequorumNodeQdeviceCastVote|ipcmsg.VotequorumNodeQdeviceMasterWins, false)

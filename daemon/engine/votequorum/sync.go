@@ -122,6 +122,7 @@ func (e *Engine) qdeviceExpired() {
 		return
 	}
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive|ipcmsg.VotequorumNodeQdeviceCastVote, false)
+	e.endSettling()
 	e.log.Infof("lost contact with quorum device %s", e.qdeviceName)
 	e.sendNodeInfo(e.us)
 	e.withoutDevice()

@@ -42,31 +42,3 @@ func TestClientsLearnOfAWithdrawnVoteBeforeThePollReturns(t *testing.T) {
 		})
 	}
 }
-
-func TestVoteOfAWitnessEndsWithItsProcess(t *testing.T) {
-	for name, tc := range map[string]struct {
-		conf    keys
-		quorate bool
-	}{
-		"a witness":                  {withWitness(nil), false},
-		"the device of another tool": {net, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := newCluster(t, 2, tc.conf)
-			if !c.quorateWith(true, 1, 2) || !c.quorateWith(true, 1) {
-				t.Fatal("no quorum at first")
-			}
-			e, device := c.engines[1], c.connect(1)
-			c.check("vote", c.status(device, c.poll(1, "dev", true)), cserr.OK)
-			if c.connect(1).Disconnect(); !e.told {
-				t.Fatal("the exit of another client has cost quorum")
-			}
-			if device.Disconnect(); e.told != tc.quorate {
-				t.Errorf("quorate is %v after the exit of the device", e.told)
-			}
-			if !c.quorateWith(true, 1) {
-				t.Error("no quorum after a restart of the device")
-			}
-		})
-	}
-}
