@@ -16,9 +16,10 @@ func (e *Engine) admitVote(had, cast bool) bool {
 	return cast && !e.lapse.withheld
 }
 
-// endLapse follows the announcement of a ring, and counts a withheld vote.
+// endLapse follows the announcement of a ring. It counts a withheld vote, and one that is settling if the ring has quorum without it.
 func (e *Engine) endLapse() {
-	if e.lapse.withheld {
+	if e.lapse.withheld || e.told && e.settling.running() {
+		e.endSettling()
 		e.countVote()
 	}
 	e.lapse = lapse{}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/service/servicetest"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
+	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // settleTime is the wait with the default timeout.
@@ -82,5 +83,21 @@ func TestVoteOutlastsACrashByLessThanTheOtherHalfWaits(t *testing.T) {
 				t.Errorf("quorate is %v", e.told)
 			}
 		})
+	}
+}
+
+// Otherwise a failure of the other half soon after its return would meet a gap in the vote.
+func TestMergeEndsTheWaitForTheVote(t *testing.T) {
+	c := newCluster(t, 2, withWitness(nil))
+	if !c.quorateWith(true, 1, 2) || c.quorateWith(false, 1) {
+		t.Fatal("the split has not cost quorum")
+	}
+	c.Form(1, 2)
+	for id := range c.engines {
+		c.check("poll", c.status(c.connect(id), c.poll(id, "dev", true)), cserr.OK)
+	}
+	c.Advance(10 * time.Millisecond)
+	if c.Run(); !c.engines[1].us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
+		t.Error("the vote does not count yet")
 	}
 }
