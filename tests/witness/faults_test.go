@@ -17,6 +17,8 @@ import (
 
 const (
 	failoverLimit = 20 * time.Second
+	// voteWait is how long a site without quorum waits before it counts the vote. It adds to both times after a second failure.
+	voteWait = token*13/5 + 250*time.Millisecond
 	// faultDuration outlasts a lease, so that a wrong takeover shows.
 	faultDuration = 25 * time.Second
 )
@@ -78,7 +80,11 @@ func (c *cluster) play(f faultCase) {
 	}
 	injected, hadQuorum := now(), c.quorate()
 	f.inject(c)
-	c.pass(injected + faultDuration - now())
+	var wait time.Duration
+	if f.outcome == quorumMoves || f.outcome == voteMoves {
+		wait = voteWait
+	}
+	c.pass(injected + faultDuration + wait - now())
 
 	var serving []int
 	switch f.outcome {
@@ -103,8 +109,8 @@ func (c *cluster) play(f faultCase) {
 
 	var failover time.Duration
 	if i := slices.IndexFunc(c.runs[job], func(r run) bool { return r.first > injected }); i >= 0 {
-		if failover = c.runs[job][i].first - injected; failover > failoverLimit {
-			c.errorf("the lock has failed over in %v, want at most %v", failover, failoverLimit)
+		if failover = c.runs[job][i].first - injected; failover > failoverLimit+wait {
+			c.errorf("the lock has failed over in %v, want at most %v", failover, failoverLimit+wait)
 		}
 	}
 	if f.repair != nil {

@@ -17,6 +17,7 @@ type outcome int
 
 const (
 	safeOnly    outcome = iota // more than one failure
+	voteMoves                  // as safeOnly, and the second one moves the vote
 	recovers                   // one site or both serve in the end
 	oneServes                  // and have never lost quorum, nor restarted what they ran
 	bothServe                  // as oneServes, with all nodes
@@ -133,6 +134,16 @@ func afterSplit() (cases []faultCase) {
 			inject:  func(c *cluster) { c.drop(strings.Split("AB,BA,"+strings.ReplaceAll(lost, "x", winner), ",")...) },
 		})
 	}
+	var winner string
+	cases = append(cases, faultCase{
+		fault: "split, then the winner is cut off and the witness restarts", owner: 'A', outcome: quorumMoves,
+		prepare: func(c *cluster) { winner = c.splitSites() },
+		inject: func(c *cluster) {
+			c.drop("AB", "BA", winner+"W", "W"+winner)
+			c.sh(c.hosts['W'][0], "kill $(cat /run/corosync-qnetd/*.pid); while [ -e /run/corosync-qnetd/corosync-qnetd.sock ]; do sleep 0.02; done; sleep 0.1; "+
+				c.qnetd+" >/dev/null 2>&1")
+		},
+	})
 	var killed []int
 	return append(cases, faultCase{
 		fault: "split, then corosync-qdevice of the winner crashes", owner: 'A', outcome: quorumMoves,
@@ -152,7 +163,7 @@ func afterSplit() (cases []faultCase) {
 
 func sequences() (cases []faultCase) {
 	cases = append(cases, faultCase{
-		fault: "pause B until A serves, then A drops all", owner: 'B', outcome: safeOnly,
+		fault: "pause B until A serves, then A drops all", owner: 'B', outcome: voteMoves,
 		prepare: func(c *cluster) {
 			c.switchDown = true
 			c.signal('B', "STOP")

@@ -31,8 +31,7 @@ func (c *cluster) quorateWith(vote bool, members ...totem.NodeID) bool {
 	}
 	c.Advance(10 * time.Millisecond)
 	c.Run()
-	c.Advance(c.engines[members[0]].overlap() + noticeTime)
-	c.Run()
+	c.keepPolling(c.engines[members[0]].overlap()+noticeTime, vote, members...)
 	for _, id := range members {
 		if c.engines[id].told != c.engines[members[0]].told {
 			c.t.Fatalf("the members %v disagree on quorum", members)

@@ -180,7 +180,6 @@ type client struct {
 	tracking bool   `handover:"tracking"`
 	context  uint64 `handover:"context"`
 	gone     bool   `handover:"gone"`
-	polls    bool   `handover:"polls,optional"` // it is the quorum device
 
 	library     library  `handover:"library"` // see library.go, with the next two
 	held        [][]byte `handover:"held"`

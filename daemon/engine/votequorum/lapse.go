@@ -16,9 +16,9 @@ func (e *Engine) admitVote(had, cast bool) bool {
 	return cast && !e.lapse.withheld
 }
 
-// endLapse follows the announcement of a ring. It counts a withheld vote, and one that is settling if the ring has quorum without it.
+// endLapse follows the announcement of a ring. A vote that is withheld or settling counts now, unless quorum depends on it.
 func (e *Engine) endLapse() {
-	if e.lapse.withheld || e.told && e.settling.running() {
+	if e.lapse.withheld && !e.settles(true) || e.told && e.settling.running() {
 		e.endSettling()
 		e.countVote()
 	}

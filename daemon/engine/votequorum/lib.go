@@ -57,9 +57,6 @@ func (e *Engine) LibExit(c service.Conn) {
 	if cl, ok := c.Data().(*client); ok {
 		e.untrack(cl)
 		cl.gone = true
-		if cl.polls {
-			e.deviceCrashed()
-		}
 	}
 	if e.qdeviceRegistration != nil && e.qdeviceRegistration.ID() == c.ID() {
 		e.qdeviceRegistration = nil
@@ -208,6 +205,7 @@ func (e *Engine) qdeviceRegister(cl *client, req []byte) cserr.Error {
 	name := string(m.Name)
 	if e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered) {
 		if name == e.qdeviceName {
+			e.endSettling() // it has restarted
 			return cserr.OK
 		}
 		e.log.Warningf("A new qdevice with different name (new: %s old: %s) is trying to re-register!", name, e.qdeviceName)
@@ -273,7 +271,7 @@ func (e *Engine) qdeviceUpdate(_ *client, req []byte) cserr.Error {
 }
 
 // qdevicePoll is the device's sign of life and its vote on the present membership. A vote on an older one is refused.
-func (e *Engine) qdevicePoll(cl *client, req []byte) cserr.Error {
+func (e *Engine) qdevicePoll(_ *client, req []byte) cserr.Error {
 	m, err := ipcmsg.ParseVotequorumQdevicePollRequest(req)
 	if err != nil {
 		return cserr.InvalidParam
@@ -295,7 +293,6 @@ func (e *Engine) qdevicePoll(cl *client, req []byte) cserr.Error {
 	if res != cserr.OK {
 		return res
 	}
-	cl.polls = true
 	old := e.us.flags
 	m.CastVote = e.admitVote(e.us.has(ipcmsg.VotequorumNodeQdeviceCastVote), m.CastVote)
 	e.us.set(ipcmsg.VotequorumNodeQdeviceAlive, true)

@@ -1,14 +1,13 @@
 package votequorum
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
-// corosync-qnetd can move its vote before the other half has given it up: at once when corosync-qdevice crashes there, and too early
-// when that hangs or is cut off. So a half without quorum waits before it counts a new vote.
+// corosync-qnetd moves its vote as soon as it has lost the connection to a half, which may not have noticed. So a half without quorum
+// waits before it counts a new vote.
 
 const (
 	keyQnetdHost = "quorum.device.net.host"
@@ -20,17 +19,9 @@ func (e *Engine) qnetdVotes() bool {
 	return !e.CRules && e.qdevice.votes > 0 && e.api.DB().Has(keyQnetdHost)
 }
 
-// overlap is how long a node can keep a vote that has moved. Heartbeats are 0.8 timeouts apart, and by default the server
-// waits for 1.5 of them. A hung corosync-qdevice can poll until its next one is due, and its vote lasts for a timeout more.
-func (e *Engine) overlap() time.Duration { return e.qdeviceTimeout * 3 / 5 }
-
-// deviceCrashed keeps the vote for as long as the other half waits, so that systemd can restart corosync-qdevice.
-func (e *Engine) deviceCrashed() {
-	e.endSettling()
-	if e.qnetdVotes() && e.qdeviceTimer.due.Sub(e.api.Now()) > e.overlap() {
-		e.qdeviceTimer.start(e.api, e.overlap(), e.qdeviceExpired)
-	}
-}
+// overlap is how long a node can keep a vote that has moved. corosync-qdevice notices a lost server after two heartbeats, which are
+// 0.8 timeouts apart. If it crashes or hangs just then, its last poll lasts for another timeout.
+func (e *Engine) overlap() time.Duration { return e.qdeviceTimeout * 13 / 5 }
 
 // settles reports whether the vote of a poll has to wait. It never costs a quorum that exists. The wait continues in a new ring.
 func (e *Engine) settles(gained bool) bool {
@@ -39,7 +30,10 @@ func (e *Engine) settles(gained bool) bool {
 		return false
 	}
 	now := e.api.Now()
-	e.settlesAt = cmp.Or(e.settlesAt, now.Add(e.overlap()+noticeTime))
+	if e.settlesAt == 0 {
+		e.settlesAt = now.Add(e.overlap() + noticeTime)
+		e.log.Noticef("The vote of the quorum device counts in %d ms, because other nodes may still have it.", e.settlesAt.Sub(now).Milliseconds())
+	}
 	e.settling.start(e.api, max(e.settlesAt.Sub(now), 0), e.settled)
 	return true
 }

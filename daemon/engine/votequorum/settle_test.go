@@ -5,12 +5,25 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/service/servicetest"
+	"github.com/corosync-go/corosync/daemon/totem"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
 // settleTime is the wait with the default timeout.
-const settleTime = 6*time.Second + noticeTime
+const settleTime = 26*time.Second + noticeTime
+
+// keepPolling lets time pass while the devices of some nodes repeat their vote.
+func (c *cluster) keepPolling(d time.Duration, vote bool, nodes ...totem.NodeID) {
+	c.t.Helper()
+	for ; d > 0; d -= 2 * time.Second {
+		for _, id := range nodes {
+			c.check("poll", c.status(c.connect(id), c.poll(id, "dev", vote)), cserr.OK)
+		}
+		c.Advance(min(d, 2*time.Second))
+		c.Run()
+	}
+}
 
 func TestMovedVoteSettles(t *testing.T) {
 	vote := func(cast bool) func(*cluster, *servicetest.Conn) {
@@ -22,10 +35,13 @@ func TestMovedVoteSettles(t *testing.T) {
 		meanwhile func(*cluster, *servicetest.Conn)
 		quorate   bool
 	}{
-		"it is repeated":     {vote(true), true},
-		"it is withdrawn":    {vote(false), false},
-		"the device crashes": {func(_ *cluster, device *servicetest.Conn) { device.Disconnect() }, false},
-		"the ring changes":   {func(c *cluster, _ *servicetest.Conn) { c.Form(1) }, false},
+		"it is repeated":  {vote(true), true},
+		"it is withdrawn": {vote(false), false},
+		"the device restarts": {func(c *cluster, device *servicetest.Conn) {
+			c.check("register", c.register(device, "dev"), cserr.OK)
+			vote(true)(c, device)
+		}, false},
+		"the ring changes": {func(c *cluster, _ *servicetest.Conn) { c.Form(1) }, false},
 		"it is repeated in a new ring": {func(c *cluster, device *servicetest.Conn) {
 			c.Form(1)
 			vote(true)(c, device)
@@ -41,8 +57,7 @@ func TestMovedVoteSettles(t *testing.T) {
 				t.Fatal("the split has not cost quorum")
 			}
 			e, device := c.engines[1], c.connect(1)
-			vote(true)(c, device)
-			c.Advance(settleTime - 50*time.Millisecond)
+			c.keepPolling(settleTime-50*time.Millisecond, true, 1)
 			if tc.meanwhile(c, device); e.told {
 				t.Fatal("the vote counts at once")
 			}
@@ -54,33 +69,27 @@ func TestMovedVoteSettles(t *testing.T) {
 	}
 }
 
-func TestVoteOutlastsACrashByLessThanTheOtherHalfWaits(t *testing.T) {
+// The node still reports the quorum of the old ring when the vote returns, but the other half may have had it meanwhile.
+func TestVoteAfterAGapAndASplitSettles(t *testing.T) {
 	for name, tc := range map[string]struct {
-		conf             keys
-		restart, quorate bool
+		conf  keys
+		waits bool
 	}{
-		"a witness":                       {withWitness(nil), false, false},
-		"a witness that is restarted":     {withWitness(nil), true, true},
-		"corosync-qnetd, by another tool": {keys{"quorum.device.model": "net", keyQnetdHost: "w"}, false, false},
-		"another device":                  {net, false, true},
+		"a witness":                       {withWitness(nil), true},
+		"corosync-qnetd, by another tool": {keys{"quorum.device.model": "net", keyQnetdHost: "w"}, true},
+		"another device":                  {net, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t, 2, tc.conf)
-			if !c.quorateWith(true, 1, 2) || !c.quorateWith(true, 1) {
+			if !c.quorateWith(false, 1, 2) {
 				t.Fatal("no quorum at first")
 			}
-			e, device := c.engines[1], c.connect(1)
-			c.check("vote", c.status(device, c.poll(1, "dev", true)), cserr.OK)
-			device.Disconnect()
-			if c.Advance(time.Second); !e.told {
-				t.Fatal("there is no time for a restart")
+			c.Form(1)
+			if c.keepPolling(settleTime-time.Second, true, 1); c.engines[1].told == tc.waits {
+				t.Errorf("quorate is %v", !tc.waits)
 			}
-			if tc.restart {
-				c.check("vote", c.status(c.connect(1), c.poll(1, "dev", true)), cserr.OK)
-				c.connect(1).Disconnect() // any other client
-			}
-			if c.Advance(settleTime - noticeTime - time.Second + time.Millisecond); e.told != tc.quorate {
-				t.Errorf("quorate is %v", e.told)
+			if c.keepPolling(2*time.Second, true, 1); !c.engines[1].told {
+				t.Error("the vote does not count")
 			}
 		})
 	}
