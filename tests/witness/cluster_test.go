@@ -26,9 +26,10 @@ type cluster struct {
 	file       *os.File // the journal
 	subject    string   // the current case
 
-	hosts   map[byte][]int // by party
-	members []int
-	qnetd   string // the command with which join has started it
+	hosts    map[byte][]int // by party
+	members  []int
+	fencedAt time.Duration
+	qnetd    string // the command with which join has started it
 
 	dropped []string // edges, such as "AB" for the packets from A to B
 	off     map[int]bool
@@ -164,10 +165,13 @@ func (c *cluster) powerOff(ids ...int) {
 	}
 }
 
-// boot starts the hosts that are off.
+// bootTime lets Pacemaker announce a fencing action. A node that is back by then shuts down when it hears of its own.
+const bootTime = 4 * token
+
+// boot starts the hosts that are off, unless one has just been fenced.
 func (c *cluster) boot() {
 	off := c.off
-	if len(off) == 0 {
+	if len(off) == 0 || now() < c.fencedAt+bootTime {
 		return
 	}
 	c.off = map[int]bool{}

@@ -100,6 +100,7 @@ func (c *cluster) fence(r powerRequest) error {
 		if c.Node(id).Name == r.target {
 			c.t.Logf("n%d fences n%d", r.from, id)
 			c.powerOff(id)
+			c.fencedAt = now()
 			return nil
 		}
 	}
