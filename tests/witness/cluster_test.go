@@ -241,9 +241,13 @@ func (c *cluster) health() error {
 func (c *cluster) recover() {
 	c.switchDown = false
 	c.drop()
+	patience := now() + timeout/3
 	c.await(func() error {
 		c.boot()
 		c.restartCrashedWitness()
+		if now() > patience && c.powerOffPendingNode() {
+			patience += timeout
+		}
 		return c.health()
 	})
 }

@@ -120,6 +120,21 @@ func (c *cluster) pacemakerIsIdle() error {
 	return err
 }
 
+// powerOffPendingNode reports whether Pacemaker has left a node pending. When two DCs merge, version 2.1.5 can send the CIB updates that
+// the loser has queued during the synchronization after the election. They then overwrite the node's join.
+func (c *cluster) powerOffPendingNode() bool {
+	out, _ := c.try(1, "crm_mon -1")
+	for _, id := range c.members {
+		if strings.Contains(out, "Node "+c.Node(id).Name+": pending") {
+			c.t.Logf("%s: Pacemaker has left n%d pending", c.subject, id)
+			c.powerOff(id)
+			c.fencedAt = now()
+			return true
+		}
+	}
+	return false
+}
+
 // place moves the resource and the job to a node.
 func (c *cluster) place(id int) {
 	name := c.Node(id).Name
