@@ -252,6 +252,11 @@ func (c *cluster) recover() {
 	})
 }
 
+func (c *cluster) restartWitness() {
+	c.sh(c.hosts['W'][0], "kill $(cat /run/corosync-qnetd/*.pid); while [ -e /run/corosync-qnetd/corosync-qnetd.sock ]; do sleep 0.02; done; sleep 0.1; "+
+		c.qnetd+" >/dev/null 2>&1")
+}
+
 // restartCrashedWitness does what the unit of corosync-qnetd does. Its ffsplit dereferences the empty nodelist of a new client
 // if an old connection closes just then.
 func (c *cluster) restartCrashedWitness() {

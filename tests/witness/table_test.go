@@ -12,6 +12,11 @@ import (
 // token is the default of totem.token.
 const token = 3 * time.Second
 
+const (
+	qdevicePID     = "$(cat /run/corosync-qdevice/corosync-qdevice.pid)"
+	restartQdevice = "kill -KILL " + qdevicePID + "; sleep 0.1; corosync-qdevice >/dev/null 2>&1"
+)
+
 // outcome is what a case requires beyond safety.
 type outcome int
 
@@ -140,8 +145,7 @@ func afterSplit() (cases []faultCase) {
 		prepare: func(c *cluster) { winner = c.splitSites() },
 		inject: func(c *cluster) {
 			c.drop("AB", "BA", winner+"W", "W"+winner)
-			c.sh(c.hosts['W'][0], "kill $(cat /run/corosync-qnetd/*.pid); while [ -e /run/corosync-qnetd/corosync-qnetd.sock ]; do sleep 0.02; done; sleep 0.1; "+
-				c.qnetd+" >/dev/null 2>&1")
+			c.restartWitness()
 		},
 	})
 	var killed []int
@@ -150,7 +154,7 @@ func afterSplit() (cases []faultCase) {
 		prepare: func(c *cluster) { killed = c.hosts[c.splitSites()[0]] },
 		inject: func(c *cluster) {
 			for _, id := range killed {
-				c.sh(id, "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid)")
+				c.sh(id, "kill -KILL "+qdevicePID)
 			}
 		},
 		repair: func(c *cluster) {
@@ -175,13 +179,31 @@ func sequences() (cases []faultCase) {
 		},
 	})
 	cases = append(cases, faultCase{
+		fault: "corosync-qdevice of B hangs in a split and restarts, while A is cut off and the witness restarts", owner: 'A', outcome: voteMoves,
+		prepare: func(c *cluster) {
+			c.switchDown = true
+			c.drop("AB", "BA")
+			c.pass(token * 11 / 6) // its last poll lasts until the new ring
+			for _, id := range c.hosts['B'] {
+				c.sh(id, "kill -STOP "+qdevicePID)
+			}
+			c.pass(2 * token) // A has won, and B still waits for the vote
+		},
+		inject: func(c *cluster) {
+			c.drop("AB", "BA", "AW", "WA")
+			c.restartWitness()
+			for _, id := range c.hosts['B'] {
+				c.sh(id, restartQdevice)
+			}
+		},
+	}, faultCase{
 		fault: "off B, then corosync-qdevice of A crashes and restarts", owner: 'A', outcome: oneServes,
 		prepare: func(c *cluster) {
 			c.powerOff(c.hosts['B']...)
 			c.pass(5 * token)
 		},
 		inject: func(c *cluster) {
-			c.sh(c.hosts['A'][0], "kill -KILL $(cat /run/corosync-qdevice/corosync-qdevice.pid); sleep 0.1; corosync-qdevice >/dev/null 2>&1")
+			c.sh(c.hosts['A'][0], restartQdevice)
 		},
 	})
 	for _, loss := range []struct {

@@ -205,7 +205,7 @@ func (e *Engine) qdeviceRegister(cl *client, req []byte) cserr.Error {
 	name := string(m.Name)
 	if e.us.has(ipcmsg.VotequorumNodeQdeviceRegistered) {
 		if name == e.qdeviceName {
-			e.endSettling() // it has restarted
+			e.deviceRestarted()
 			return cserr.OK
 		}
 		e.log.Warningf("A new qdevice with different name (new: %s old: %s) is trying to re-register!", name, e.qdeviceName)

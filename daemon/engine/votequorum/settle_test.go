@@ -86,7 +86,7 @@ func TestVoteAfterAGapAndASplitSettles(t *testing.T) {
 			}
 			c.Form(1)
 			if c.keepPolling(settleTime-time.Second, true, 1); c.engines[1].told == tc.waits {
-				t.Errorf("quorate is %v", !tc.waits)
+				t.Errorf("quorate is %v during the wait", tc.waits)
 			}
 			if c.keepPolling(2*time.Second, true, 1); !c.engines[1].told {
 				t.Error("the vote does not count")
@@ -108,5 +108,41 @@ func TestMergeEndsTheWaitForTheVote(t *testing.T) {
 	c.Advance(10 * time.Millisecond)
 	if c.Run(); !c.engines[1].us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
 		t.Error("the vote does not count yet")
+	}
+}
+
+// A restarted corosync-qdevice does not report that its predecessor had lost the vote.
+func TestRestartOfTheDeviceIsAGap(t *testing.T) {
+	for name, tc := range map[string]struct {
+		events string // r: restart, p: poll, s: split
+		waits  bool
+	}{
+		"after the split":             {"srp", true},
+		"no poll before the split":    {"rsp", true},
+		"the whole ring has the vote": {"rpsp", false},
+		"after the decision":          {"sprp", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t, 2, withWitness(nil))
+			if !c.quorateWith(true, 1, 2) {
+				t.Fatal("no quorum at first")
+			}
+			for _, event := range tc.events {
+				switch event {
+				case 'r':
+					c.check("register", c.register(c.connect(1), "dev"), cserr.OK)
+				case 'p':
+					c.keepPolling(100*time.Millisecond, true, 1)
+				case 's':
+					c.Form(1)
+				}
+			}
+			if c.keepPolling(settleTime-time.Second, true, 1); c.engines[1].told == tc.waits {
+				t.Errorf("quorate is %v during the wait", tc.waits)
+			}
+			if c.keepPolling(2*time.Second, true, 1); !c.engines[1].told {
+				t.Error("the vote does not count")
+			}
+		})
 	}
 }
