@@ -118,6 +118,9 @@ func (c *Cluster) checkDevice(add adder) {
 		if c.Device.Witness {
 			advice = "Run corosyncctl witness status on those nodes. If its host is lost, replace it with corosyncctl invite --witness."
 		}
+		if state == deviceNotVoting {
+			advice += " Without quorum, a new vote counts only after a wait, which the log of corosync shows."
+		}
 		add("qdevice-down", nodes, "the quorum device is "+state+" on "+c.names(nodes),
 			"Without its votes, the failure of a node can cost the cluster its quorum.", advice)
 	}
