@@ -161,7 +161,8 @@ func (s *scene) summary(rings [][]int) string {
 // change says what has become of the rings: "node 3 left after 0.21 s".
 func change(before, after [][]int, took time.Duration) string {
 	minus := func(a, b [][]int) []int {
-		return slices.DeleteFunc(slices.Concat(a...), func(id int) bool { return slices.Contains(slices.Concat(b...), id) })
+		nodes := slices.Compact(slices.Sorted(slices.Values(slices.Concat(a...)))) // during a change, a node can be in two rings
+		return slices.DeleteFunc(nodes, func(id int) bool { return slices.Contains(slices.Concat(b...), id) })
 	}
 	same := slices.EqualFunc(before, after, slices.Equal)
 	out, in := minus(before, after), minus(after, before)

@@ -67,6 +67,7 @@ func TestChange(t *testing.T) {
 		{nil, whole, "ring formed after 0.21 s"},
 		{whole, whole, "membership unchanged"},
 		{whole, two, "node 3 left after 0.21 s"},
+		{[][]int{{1, 2, 3}, {1, 2, 3}}, two, "node 3 left after 0.21 s"},
 		{whole, [][]int{{1}}, "nodes 2 3 left after 0.21 s"},
 		{two, whole, "node 3 joined after 0.21 s"},
 		{whole, [][]int{{1, 2}, {3}}, "cluster partitioned after 0.21 s"},
