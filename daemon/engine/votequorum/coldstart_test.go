@@ -25,9 +25,9 @@ func (c *cluster) quorateWith(vote bool, members ...totem.NodeID) bool {
 	for _, id := range members {
 		conn := c.connect(id)
 		if !c.engines[id].us.has(ipcmsg.VotequorumNodeQdeviceRegistered) {
-			c.check("register", c.register(conn, "dev"), cserr.OK)
+			c.check("register", c.register(conn, qdeviceName), cserr.OK)
 		}
-		c.check("poll", c.status(conn, c.poll(id, "dev", vote)), cserr.OK)
+		c.check("poll", c.status(conn, c.poll(id, qdeviceName, vote)), cserr.OK)
 	}
 	c.Advance(10 * time.Millisecond)
 	c.Run()

@@ -11,12 +11,14 @@ import (
 
 const (
 	keyQnetdHost = "quorum.device.net.host"
+	// qdeviceName is the one that corosync-qdevice registers. Other programs expect their vote to count at once.
+	qdeviceName = "Qdevice"
 	// noticeTime lets the clients of the other half learn of their loss.
 	noticeTime = 250 * time.Millisecond
 )
 
 func (e *Engine) qnetdVotes() bool {
-	return !e.CRules && e.qdevice.votes > 0 && e.api.DB().Has(keyQnetdHost)
+	return !e.CRules && e.qdeviceName == qdeviceName && e.qdevice.votes > 0 && e.api.DB().Has(keyQnetdHost)
 }
 
 // overlap is how long a node can keep a vote that has moved. corosync-qdevice notices a lost server after two heartbeats, which are

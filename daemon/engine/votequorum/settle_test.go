@@ -18,7 +18,7 @@ func (c *cluster) keepPolling(d time.Duration, vote bool, nodes ...totem.NodeID)
 	c.t.Helper()
 	for ; d > 0; d -= 2 * time.Second {
 		for _, id := range nodes {
-			c.check("poll", c.status(c.connect(id), c.poll(id, "dev", vote)), cserr.OK)
+			c.check("poll", c.status(c.connect(id), c.poll(id, qdeviceName, vote)), cserr.OK)
 		}
 		c.Advance(min(d, 2*time.Second))
 		c.Run()
@@ -28,7 +28,7 @@ func (c *cluster) keepPolling(d time.Duration, vote bool, nodes ...totem.NodeID)
 func TestMovedVoteSettles(t *testing.T) {
 	vote := func(cast bool) func(*cluster, *servicetest.Conn) {
 		return func(c *cluster, device *servicetest.Conn) {
-			c.check("poll", c.status(device, c.poll(1, "dev", cast)), cserr.OK)
+			c.check("poll", c.status(device, c.poll(1, qdeviceName, cast)), cserr.OK)
 		}
 	}
 	for name, tc := range map[string]struct {
@@ -38,7 +38,7 @@ func TestMovedVoteSettles(t *testing.T) {
 		"it is repeated":  {vote(true), true},
 		"it is withdrawn": {vote(false), false},
 		"the device restarts": {func(c *cluster, device *servicetest.Conn) {
-			c.check("register", c.register(device, "dev"), cserr.OK)
+			c.check("register", c.register(device, qdeviceName), cserr.OK)
 			vote(true)(c, device)
 		}, false},
 		"the ring changes": {func(c *cluster, _ *servicetest.Conn) { c.Form(1) }, false},
@@ -103,7 +103,7 @@ func TestMergeEndsTheWaitForTheVote(t *testing.T) {
 	}
 	c.Form(1, 2)
 	for id := range c.engines {
-		c.check("poll", c.status(c.connect(id), c.poll(id, "dev", true)), cserr.OK)
+		c.check("poll", c.status(c.connect(id), c.poll(id, qdeviceName, true)), cserr.OK)
 	}
 	c.Advance(10 * time.Millisecond)
 	if c.Run(); !c.engines[1].us.has(ipcmsg.VotequorumNodeQdeviceCastVote) {
@@ -130,7 +130,7 @@ func TestRestartOfTheDeviceIsAGap(t *testing.T) {
 			for _, event := range tc.events {
 				switch event {
 				case 'r':
-					c.check("register", c.register(c.connect(1), "dev"), cserr.OK)
+					c.check("register", c.register(c.connect(1), qdeviceName), cserr.OK)
 				case 'p':
 					c.keepPolling(100*time.Millisecond, true, 1)
 				case 's':
