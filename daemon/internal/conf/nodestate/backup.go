@@ -21,7 +21,7 @@ func Exists(path string) bool {
 	return err == nil
 }
 
-// WriteFile replaces a file atomically and durably.
+// WriteFile replaces a file atomically and durably. It keeps the attributes of the old file; mode is for a new one.
 func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
@@ -31,7 +31,16 @@ func WriteFile(path string, data []byte, mode fs.FileMode) error {
 		return err
 	}
 	_, err = f.Write(data)
-	return diskfile.Commit(f, cmp.Or(err, f.Chmod(mode)), path)
+	return diskfile.Commit(f, cmp.Or(err, setAttributes(f, path, mode)), path)
+}
+
+// setAttributes does not let a secret inherit the permissions of a file that everybody may read.
+func setAttributes(f *os.File, path string, mode fs.FileMode) error {
+	old, err := os.Lstat(path)
+	if err != nil || !old.Mode().IsRegular() || mode&0o077 == 0 && old.Mode()&0o004 != 0 {
+		return f.Chmod(mode)
+	}
+	return diskfile.CopyAttributes(f, path)
 }
 
 // Backup replaces files, keeps each predecessor as NAME.before.N, and can restore them.
@@ -43,6 +52,9 @@ type Backup struct {
 
 // Replace writes a file. A crash leaves the old or the new content at the path.
 func (b *Backup) Replace(path string, data []byte, mode fs.FileMode) error {
+	if err := diskfile.CheckReplace(path); err != nil {
+		return err
+	}
 	undo := func() error { return os.RemoveAll(path) }
 	if Exists(path) {
 		kept, err := b.keep(path, path)

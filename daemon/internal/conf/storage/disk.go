@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 
@@ -16,8 +15,8 @@ import (
 // Disk is a file system whose changes are durable when a call returns.
 type Disk interface {
 	ReadFile(path string) ([]byte, error)
-	// Create writes a new file, and its directories. It copies owner and mode from the file like; without that, the
-	// file is private.
+	// Create writes a new file, and its directories. It copies owner, mode, ACL and label from the file like; without
+	// that, the file is private.
 	Create(path string, data []byte, like string) error
 	Rename(from, to string) error
 	Remove(path string) error
@@ -27,6 +26,8 @@ type Disk interface {
 	// Resolve follows symbolic links, if the file exists.
 	Resolve(path string) string
 	Writable(dir string) error
+	// Replaceable returns why Rename cannot replace a file, apart from the permissions of its directory.
+	Replaceable(path string) error
 }
 
 // OS is the Disk of a real machine.
@@ -46,20 +47,12 @@ func (OS) Create(path string, data []byte, like string) error {
 		return err
 	}
 	if _, err = f.Write(data); err == nil {
-		err = errors.Join(copyAttributes(f, like), f.Sync())
+		err = errors.Join(diskfile.CopyAttributes(f, like), f.Sync())
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
 		_ = os.Remove(path) // frees a full disk
 	}
 	return err
-}
-
-func copyAttributes(f *os.File, like string) error {
-	var st syscall.Stat_t
-	if syscall.Stat(like, &st) == nil {
-		return errors.Join(f.Chown(int(st.Uid), int(st.Gid)), f.Chmod(fs.FileMode(st.Mode).Perm()))
-	}
-	return nil
 }
 
 func makeDir(dir string) error {
@@ -114,3 +107,6 @@ func (OS) Resolve(path string) string {
 
 // Writable implements Disk.
 func (OS) Writable(dir string) error { return unix.Access(dir, unix.W_OK) }
+
+// Replaceable implements Disk.
+func (OS) Replaceable(path string) error { return diskfile.CheckReplace(path) }

@@ -46,9 +46,13 @@ func (s Store) Obstacle() error {
 	return s.CanReplace(s.Conf)
 }
 
-// CanReplace returns why the directory of a file is not writable.
+// CanReplace returns why a file cannot be replaced.
 func (s Store) CanReplace(path string) error {
-	dir := filepath.Dir(s.Disk.Resolve(path))
+	path = s.Disk.Resolve(path)
+	if err := s.Disk.Replaceable(path); err != nil && !errors.Is(err, syscall.EROFS) { // explain has a remedy for that
+		return err
+	}
+	dir := filepath.Dir(path)
 	return explain(dir, s.Disk.Writable(dir))
 }
 
@@ -56,7 +60,7 @@ func explain(dir string, err error) error {
 	switch {
 	case errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%s is read-only for the daemon; corosync.service needs ReadWritePaths=%[1]s, "+
-			"which takes effect with a restart, not with a live upgrade", dir)
+			"which takes effect with a restart, not with a live upgrade; or its file system is mounted read-only", dir)
 	case err != nil:
 		return fmt.Errorf("cannot write to %s: %w", dir, err)
 	}
@@ -78,6 +82,9 @@ func (s Store) Stage(c *Change) error {
 
 func (s Store) stageFile(path string, data []byte) error {
 	path = s.Disk.Resolve(path)
+	if err := s.CanReplace(path); err != nil { // Install must not fail, because other nodes have committed by then
+		return err
+	}
 	return explain(filepath.Dir(path), s.Disk.Create(path+stagedSuffix, data, path))
 }
 

@@ -95,3 +95,5 @@ func (d *disk) Writable(string) error {
 	}
 	return nil
 }
+
+func (d *disk) Replaceable(string) error { return nil }

@@ -15,6 +15,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
+	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
 )
 
 const runDir = "/run/corosyncctl"
@@ -114,6 +115,11 @@ func (u *setup) stop() error {
 
 // install stops the daemon and writes its files. A new admission begins without the state of the last one.
 func (u *setup) install(text, key []byte, admission bool) error {
+	for _, path := range []string{config.DefaultPath, cmp.Or(keyPath(text), config.DefaultPath)} {
+		if err := diskfile.CheckReplace(path); err != nil {
+			return err
+		}
+	}
 	if err := u.stop(); err != nil {
 		return err
 	}
