@@ -181,7 +181,7 @@ func TestCrypto(t *testing.T) {
 		{"crypto_cipher: aes128\ncrypto_hash: sha1\nkeyfile: /k", "aes128", "sha1", 4096, ""},
 		{"crypto_hash: md5\nkey: " + key[:150], "none", "md5", 151, ""},
 		{"crypto_hash: md5\nkey: " + key[:126], "", "", 0, "key is too short"},
-		{"crypto_cipher: aes128", "", "", 0, "crypto_cipher requires crypto_hash with value other than none"},
+		{"crypto_cipher: aes128\ncrypto_hash: none", "", "", 0, "crypto_cipher requires crypto_hash with value other than none"},
 		{"secauth: on\nkeyfile: /none", "", "", 0, "Could not open /none: No such file or directory"},
 		{"secauth: on\nkeyfile: /short", "", "", 0, "Could only read 40 bits of minimum 1024 bits from /short."},
 	} {

@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/corosync-go/corosync/daemon/icmap"
@@ -42,6 +43,16 @@ func TestNoCryptoKeys(t *testing.T) {
 	_, c, err := load(t, withNodes(2, ""))
 	if err != nil || c.Crypto.Enabled() {
 		t.Errorf("%+v, %v", c.Crypto, err)
+	}
+}
+
+// TestCipherAlone has the hash of 3.2. A hash alone keeps the meaning that it has in 3.1.
+func TestCipherAlone(t *testing.T) {
+	for line, want := range map[string]string{"crypto_cipher: aes128": "aes128/sha256", "crypto_hash: sha1": "none/sha1"} {
+		_, c, err := load(t, withNodes(2, line+"\nkey: "+strings.Repeat("k", 128)))
+		if err != nil || c.Crypto.Cipher+"/"+c.Crypto.Hash != want {
+			t.Errorf("%s: %+v, %v", line, c, err)
+		}
 	}
 }
 

@@ -19,7 +19,7 @@ func TestRefusedReloadChangesNothing(t *testing.T) {
 		"lists no nodes":              plain[:strings.Index(plain, "nodelist")],
 		"Nodeid 4 appears twice":      strings.Replace(withNodes(5, ""), "nodeid: 5", "nodeid: 4", 1),
 		"token timeout":               withNodes(2, "token: 5"),
-		"requires crypto_hash":        withNodes(2, "crypto_cipher: aes256"),
+		"requires crypto_hash":        withNodes(2, "crypto_cipher: aes256\nsecauth: off"),
 		"Could not open /missing":     withNodes(2, "secauth: on\nkeyfile: /missing"),
 		"from 10.99.0.2 to 10.99.0.7": strings.Replace(plain, "10.99.0.2", "10.99.0.7", 1),
 		"'nohost'":                    strings.Replace(plain, "10.99.0.2", "nohost", 1),

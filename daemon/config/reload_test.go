@@ -84,7 +84,7 @@ func TestReloadRefused(t *testing.T) {
 	for _, tc := range []struct{ name, conf, log string }{
 		{"syntax", "totem {\n", "Unable to reload config file: parser error: /etc/corosync/corosync.conf:1: Missing closing brace"},
 		{"value", withNodes(2, "token: 5"), "Configuration is not valid: parse error in config: The token timeout parameter (5 ms) may not be less than (30 ms)."},
-		{"crypto", withNodes(2, "crypto_cipher: aes256"), "Crypto configuration is not valid: crypto_cipher requires crypto_hash with value other than none"},
+		{"crypto", withNodes(2, "crypto_cipher: aes256\ncrypto_hash: none"), "Crypto configuration is not valid: crypto_cipher requires crypto_hash with value other than none"},
 		{"address", strings.Replace(withNodes(2, ""), "10.99.0.2", "10.99.0.7", 1), "new config has different address for link 0 (addr changed from 10.99.0.2 to 10.99.0.7). Internal value was NOT changed."},
 		{"unresolvable", strings.Replace(withNodes(2, ""), "10.99.0.2", "nohost", 1), "Cannot configure new interface definitions: failed to parse node address 'nohost'"},
 	} {

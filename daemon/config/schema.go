@@ -102,14 +102,14 @@ var Schema = []Key{
 		Values:  []string{"none", "aes-128-cbc", "aes128", "aes-192-cbc", "aes192", "aes-256-cbc", "aes256"},
 		Refusal: "Invalid cipher type. Should be none, aes-128-cbc, aes128, aes-192-cbc, aes192, aes-256-cbc or aes256", Help: `
 		Cipher that encrypts knet traffic. It requires crypto_hash, a key, and the same value on all nodes. Use aes256
-		unless the network is trusted; the cost is CPU time for each packet. Upstream before 3.2 accepts only the short
-		names.`},
+		unless the network is trusted; the cost is CPU time for each packet. Upstream 3.2 defaults to aes256, so set
+		the key in a mixed cluster, and use the short names: 3.2 ignores the long ones, and earlier releases refuse them.`},
 	{Name: "totem.crypto_hash", Type: str, Default: "none",
 		Values:  []string{"none", "md5", "sha1", "sha256", "sha384", "sha512"},
 		Refusal: "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512", Help: `
 		HMAC that authenticates knet traffic. Without it, any host that can reach the port can forge cluster messages.
 		It requires a key and the same value on all nodes. Use sha256 or stronger; md5 and sha1 exist for compatibility,
-		and are refused in FIPS mode.`},
+		and are refused in FIPS mode. With a cipher and without secauth, the default is sha256.`},
 	{Name: "totem.secauth", Type: str, Default: "off", Help: `
 		With on, crypto_cipher defaults to aes256 and crypto_hash to sha256. It exists for older files; prefer setting
 		those two keys.`},

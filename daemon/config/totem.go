@@ -129,6 +129,9 @@ func orderWarnings(w []string) []string {
 	return slices.Compact(w)
 }
 
+// OmitsCipher reports whether the keys leave the cipher to the default, which is none here and aes256 in upstream 3.2.
+func OmitsCipher(m *icmap.Map) bool { return !m.Has("totem.crypto_cipher") && !m.Has("totem.secauth") }
+
 // read fills c from the map and reads the key.
 func (c *Crypto) read(m *icmap.Map, env Env) error {
 	*c = Crypto{Model: valueOr(m.GetString, "totem.crypto_model", "nss"), Cipher: "none", Hash: "none"}
@@ -140,6 +143,9 @@ func (c *Crypto) read(m *icmap.Map, env Env) error {
 	}
 	if s, err := m.GetString("totem.crypto_hash"); err == nil && slices.Contains(Values("totem.crypto_hash"), s) {
 		c.Hash = s
+	}
+	if c.Cipher != "none" && !m.Has("totem.crypto_hash") && !m.Has("totem.secauth") {
+		c.Hash = "sha256" // as in upstream 3.2; 3.1 refuses such a file
 	}
 	if c.Cipher != "none" && c.Hash == "none" {
 		return errors.New("crypto_cipher requires crypto_hash with value other than none")

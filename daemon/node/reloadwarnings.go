@@ -47,6 +47,9 @@ func (n *Node) encryptionWarnings(old *config.Crypto) (lines []string) {
 	case now.Cipher == "none" && old.Cipher != "none":
 		lines = append(lines, "cluster traffic is no longer encrypted: totem.crypto_cipher is none")
 	}
+	if old.Cipher != "none" && n.config.Crypto.Cipher == "none" && config.OmitsCipher(n.db) {
+		lines = append(lines, "upstream 3.2 defaults to aes256 for this file, and cannot form a ring with this node; set totem.crypto_cipher")
+	}
 	var absent []string
 	for i := range n.config.Nodes {
 		if id := totem.NodeID(n.config.Nodes[i].NodeID); !slices.Contains(n.router.Members(), id) {

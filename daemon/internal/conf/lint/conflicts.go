@@ -76,6 +76,10 @@ func (l *linter) combinations() {
 	if s := config.Last(l.top, "totem.rrp_mode"); s.Value == "active" && config.Last(l.top, "totem.link_mode").Line == 0 {
 		l.report(s.Line, "rrp_mode is ignored, so the links are passive; rename it to link_mode")
 	}
+	if s := config.Last(l.top, "totem.crypto_cipher"); slices.Contains([]string{"aes-128-cbc", "aes-192-cbc", "aes-256-cbc"}, s.Value) {
+		l.report(s.Line, "upstream 3.2 accepts %s but uses its default cipher, aes256 in standard builds, which can split a mixed cluster; "+
+			"write aes256 to match such nodes, or else aes%s", s.Value, s.Value[4:7])
+	}
 	if s := config.Last(l.top, "totem.secauth"); s.Value == "on" && config.Last(l.top, "totem.crypto_cipher").Value == "none" &&
 		config.Last(l.top, "totem.crypto_hash").Value == "none" {
 		l.report(s.Line, `crypto_cipher and crypto_hash override secauth, so traffic is NOT encrypted; remove their "none" lines`)

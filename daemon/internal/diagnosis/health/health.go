@@ -17,7 +17,7 @@ func Print(w io.Writer, cfg *config.Config, db *icmap.Map) {
 		cfg = withSilence(cfg, 0)
 	}
 	_, _ = fmt.Fprintln(w, patience(&cfg.Totem.Params))
-	for _, f := range slices.Concat(inactive, examine(cfg, db, "/"), examineStorage(&cfg.System), examineDisk(cfg.System.StateDir)) {
+	for _, f := range slices.Concat(inactive, examineDefaults(cfg, db), examine(cfg, db, "/"), examineStorage(&cfg.System), examineDisk(cfg.System.StateDir)) {
 		_, _ = fmt.Fprintln(w, f)
 	}
 }
@@ -33,7 +33,7 @@ func Warn(log logsys.Logger, cfg *config.Config, db *icmap.Map, logging logsys.S
 			log.Warningf("%s", f)
 		}
 	}
-	for _, f := range examineStorage(&cfg.System) {
+	for _, f := range slices.Concat(examineDefaults(cfg, db), examineStorage(&cfg.System)) {
 		log.Warningf("%s", f)
 	}
 }

@@ -73,7 +73,8 @@ func (h *hostState) examine(system *config.System) {
 func (m *Monitor) publish() {
 	cfg, detection := m.last.Config, m.last.Detection
 	list := slices.Concat(examineQuarantine(cfg, detection), examineSilence(cfg, m.DB, detection.WithoutSilence), examinePriority(cfg),
-		examineAddresses(cfg, m.last.Interfaces), examineRejected(cfg, m.last.Rejected), examineDelivery(m.last.Stall),
+		examineAddresses(cfg, m.last.Interfaces), withDefaultsAdvice(examineRejected(cfg, m.last.Rejected), cfg, m.DB),
+		examineDelivery(m.last.Stall),
 		examineDuplicates(cfg, m.last.Duplicates), examineBehind(m.last.Behind), examineOutdated(m.last.Outdated), examineRestart(m.DB),
 		examineDurability(m.PendingDurability()), examineWitness(cfg, m.DB, m.Witness, time.Now()),
 		examineRelays(cfg, m.last.Relayed, detection), examineDisks(m.Disks, m.Turns.Now()), examineNozzle(m.last.NozzleFailure), m.host.findings)

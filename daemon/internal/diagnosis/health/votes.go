@@ -13,6 +13,10 @@ import (
 // examineVotes checks that a split leaves exactly one partition running.
 func examineVotes(cfg *config.Config, db *icmap.Map, s *stack) (list []finding) {
 	votes, gap := votesOf(cfg), s.fencingGap(db.Has(ipcmsg.FenceKey))
+	if cfg.Quorum.Provider == "" && len(cfg.Nodes) > 1 {
+		return []finding{{"no-provider", "the cluster has no quorum provider", "Every partition has quorum, even a single node.",
+			"Set quorum.provider to corosync_votequorum on all nodes, and restart each."}}
+	}
 	if cfg.Quorum.Device != "" {
 		return append(examineDevice(cfg, db, s), examineWitnessTimeouts(cfg, db)...)
 	}
