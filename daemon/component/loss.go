@@ -27,7 +27,7 @@ func expectedLoss(name string, p *process, automatic bool) error {
 	if p.Service == 0 || !automatic && !transfers {
 		return nil
 	}
-	manually := fmt.Sprintf("(to accept that, run corosync-cfgtool --replace %s %s)", name, p.Program)
+	manually := fmt.Sprintf("(to accept that, run corosyncctl service replace %s %s)", name, p.Program)
 	if plugin {
 		return fmt.Errorf("a corosync 1.x plug-in would lose its clients and local state %s", manually)
 	}

@@ -100,6 +100,9 @@ func (e *Engine) decide(total uint32) {
 		e.setWaitForAllStatus(false)
 	}
 	quorate, vetoed := e.quorum <= total, e.Veto != nil && e.Veto()
+	if e.Veto != nil {
+		e.publishWhile("vetoed", uint32(b2u8(vetoed)))
+	}
 	if quorate && !vetoed { // otherwise both sides could hold the tie breaker
 		e.noteExtremes()
 	}

@@ -318,6 +318,15 @@ func (e *Engine) publish8(name string, on bool) {
 	_ = e.api.DB().SetUint8("runtime.votequorum."+name, b2u8(on))
 }
 
+// publishWhile has a key only while its value is not zero, so that cmap usually has upstream's keys alone.
+func (e *Engine) publishWhile(name string, v uint32) {
+	if key := "runtime.votequorum." + name; v != 0 {
+		e.publish32(name, v)
+	} else if e.api.DB().Has(key) {
+		_ = e.api.DB().Delete(key) // it exists
+	}
+}
+
 func b2u8(on bool) uint8 {
 	if on {
 		return 1

@@ -11,6 +11,8 @@ import (
 
 const (
 	keyQnetdHost = "quorum.device.net.host"
+	// keyVoteWait has the milliseconds that the wait still had at the last poll.
+	keyVoteWait = "qdevice_vote_wait"
 	// qdeviceName is the one that corosync-qdevice registers. Other programs expect their vote to count at once.
 	qdeviceName = "Qdevice"
 	// noticeTime lets the clients of the other half learn of their loss.
@@ -36,6 +38,7 @@ func (e *Engine) settles(gained bool) bool {
 		e.settlesAt = now.Add(e.overlap() + noticeTime)
 		e.log.Noticef("The vote of the quorum device counts in %d ms, because other nodes may still have it.", e.settlesAt.Sub(now).Milliseconds())
 	}
+	e.publishWhile(keyVoteWait, uint32(max(e.settlesAt.Sub(now).Milliseconds(), 1)))
 	e.settling.start(e.api, max(e.settlesAt.Sub(now), 0), e.settled)
 	return true
 }
@@ -44,6 +47,7 @@ func (e *Engine) settles(gained bool) bool {
 func (e *Engine) endSettling() {
 	e.settling.stop()
 	e.settlesAt = 0
+	e.publishWhile(keyVoteWait, 0)
 }
 
 // settled counts the vote, or leaves that to the end of a synchronization.
@@ -55,6 +59,7 @@ func (e *Engine) settled() {
 
 // countVote counts a vote that has had to wait.
 func (e *Engine) countVote() {
+	e.publishWhile(keyVoteWait, 0)
 	if e.us.has(ipcmsg.VotequorumNodeQdeviceAlive) {
 		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, true)
 		e.us.set(ipcmsg.VotequorumNodeQdeviceCastVote, e.sendNodeInfo(e.us)) // or a later poll sends it

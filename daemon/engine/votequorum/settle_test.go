@@ -58,12 +58,16 @@ func TestMovedVoteSettles(t *testing.T) {
 			}
 			e, device := c.engines[1], c.connect(1)
 			c.keepPolling(settleTime-50*time.Millisecond, true, 1)
+			waits := func() bool { return e.api.DB().Has("runtime.votequorum." + keyVoteWait) }
+			if !waits() {
+				t.Error("the wait is not published")
+			}
 			if tc.meanwhile(c, device); e.told {
 				t.Fatal("the vote counts at once")
 			}
 			c.Advance(50 * time.Millisecond)
-			if c.Run(); e.told != tc.quorate {
-				t.Errorf("quorate is %v", e.told)
+			if c.Run(); e.told != tc.quorate || e.told && waits() {
+				t.Errorf("quorate is %v, waits is %v", e.told, waits())
 			}
 		})
 	}

@@ -17,5 +17,5 @@ func examineDurability(notYet, still []string) []finding {
 		return nil
 	}
 	return []finding{{"durability-pending", strings.Join(problems, "; "), consequence,
-		"Run corosync-cfgtool --replace NAME. If that does not help, rebuild the component with a current library."}}
+		"Run corosyncctl service replace NAME. If that does not help, rebuild the component with a current library."}}
 }

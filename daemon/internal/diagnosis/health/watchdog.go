@@ -106,7 +106,7 @@ func (s *stack) withPrecautions(list []finding) []finding {
 		case s.proxmox:
 			f.do += " Disarm HA before you stop corosync on a member, because it resets nodes without quorum."
 		case s.sbdTimeout != 0 || s.pacemaker.resources:
-			f.do += " Before you stop a member, run corosync-status --ok-to-stop; if it refuses, first stop Pacemaker on all nodes."
+			f.do += " Before you stop a member, run corosyncctl ok-to-stop; if it refuses, first stop Pacemaker on all nodes."
 		}
 	}
 	return list

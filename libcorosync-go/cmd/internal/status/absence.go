@@ -36,7 +36,7 @@ var absenceAdvice = map[string]string{
 	ipcmsg.CauseDaemonCrash:  "Start corosync there again. Its log and corosync-blackbox show why it died.",
 	ipcmsg.CauseConfigMismatch: "Run corosyncctl invite on a member and the printed corosyncctl join on the excluded node, " +
 		"or copy the current corosync.conf and authkey to it and restart corosync there.",
-	ipcmsg.CausePartialPartition: "Restore the paths that corosync-status --incidents names.",
+	ipcmsg.CausePartialPartition: "Restore the paths that corosyncctl incidents names.",
 	ipcmsg.CausePacketLoss:       "Check the error counters of its interfaces (ip -s link) and of the switch.",
 	ipcmsg.CauseUnreliable:       "Check its cables, switch ports and load. It rejoins by itself once it responds reliably.",
 	ipcmsg.CauseRelayLost:        "Start the node that relayed to it, and repair the direct path.",
@@ -55,12 +55,12 @@ func (c *Cluster) isolated() bool {
 
 // quorumAdvice is what to do about a lack of quorum.
 func (c *Cluster) quorumAdvice() string {
-	if c.isolated() {
-		return "Resolve quarantined first. Do not lower the expected votes: the other nodes have quorum."
+	if advice := c.adviceWithoutOverride(); advice != "" {
+		return advice
 	}
 	var cause string
 	var overrides []string
-	if c.key("runtime.votequorum.wait_for_all_status") == "1" {
+	if c.key(keyWaitForAll) == "1" {
 		cause = "wait_for_all withholds quorum until all votes are present, also those of a quorum device. "
 		if c.Device != nil && c.Device.Witness && c.key("quorum.wait_for_all") != "1" {
 			cause = "After a start, the witness's vote counts only once a majority of the nodes has been present. "
@@ -74,8 +74,8 @@ func (c *Cluster) quorumAdvice() string {
 	} else if c.Votes < c.Needed || cause == "" {
 		overrides = append(overrides, "lower the expected votes with corosync-quorumtool -e")
 	}
-	return cause + "Restore the missing nodes, unless this node was removed from their cluster. Only if you have confirmed that they are " +
-		"powered off and stay off, " + strings.Join(overrides, ", and ") + ". If they are merely unreachable, that causes split brain."
+	return cause + c.shortfall() + "Restore the missing nodes, unless this node was removed from their cluster. Only if you have confirmed " +
+		"that they are powered off and stay off, " + strings.Join(overrides, ", and ") + ". If they are merely unreachable, that causes split brain."
 }
 
 // checkAbsences reports the missing nodes, grouped by cause.
@@ -114,7 +114,7 @@ func (c *Cluster) checkAbsences(add adder) {
 				cmp.Or(advice, "Check that corosync runs on the other nodes, then the routes and firewalls between them."))
 		default:
 			add("node-missing", nodes[cause], what, why,
-				cmp.Or(advice, "Check that the host is up, and run corosync-status there. corosync-status --incidents shows the evidence."))
+				cmp.Or(advice, "Check that the host is up, and run corosyncctl status there. corosyncctl incidents shows the evidence."))
 		}
 	}
 }
@@ -135,6 +135,6 @@ func (c *Cluster) checkFlapping(add adder) {
 	if recent >= restlessRings {
 		add("restless", nil, fmt.Sprintf("membership is flapping: %d unplanned changes in 10 minutes", recent),
 			"Each membership change pauses message delivery and may cause a failover.",
-			"Remove the cause that corosync-status --incidents names. The finding clears 10 minutes later.")
+			"Remove the cause that corosyncctl incidents names. The finding clears 10 minutes later.")
 	}
 }

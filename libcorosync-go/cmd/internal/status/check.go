@@ -78,10 +78,7 @@ func (c *Cluster) checkMembership(add adder) {
 			"Upstream corosync does not support status queries. A corosync-go node that does not respond is probably overloaded.",
 			"If the node runs corosync-go, check its load.")
 	}
-	if !c.Quorate {
-		add("no-quorum", nil, fmt.Sprintf("this partition has no quorum: %d of %d votes, %d needed", c.Votes, c.Expected, c.Needed),
-			"Resources that require quorum cannot run in this partition.", c.quorumAdvice())
-	}
+	c.checkQuorum(add)
 	for _, n := range c.Nodes {
 		if n.Answers && n.Member && n.Quorate != c.Quorate {
 			add("quorum-differs", []uint32{n.ID}, fmt.Sprintf("%s reports %s, but %s reports %s", n.Name, words(n.Quorate), c.name(c.Here), words(c.Quorate)),

@@ -112,7 +112,7 @@ func failureAdvice(service, failure string) string {
 	case mentions(syscall.EMFILE, syscall.ENOMEM):
 		return "Check the node's memory and the resource limits of corosync.service. " + log
 	}
-	return log + " If the executable is at fault, use corosync-cfgtool --replace " + service + " FILE."
+	return log + " If the executable is at fault, use corosyncctl service replace " + service + " FILE."
 }
 
 func (c *Cluster) nodesWith(name string, matches func(*Component) bool) (nodes []uint32) {

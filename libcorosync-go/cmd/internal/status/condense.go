@@ -71,7 +71,7 @@ func (c *Cluster) merge(series []Finding) Finding {
 	if len(f.Nodes) > 0 {
 		f.What += ", on " + c.abbreviated(f.Nodes, ", ")
 	}
-	f.Do += " corosync-status --json lists each finding."
+	f.Do += " corosyncctl status --json lists each finding."
 	return f
 }
 
@@ -164,6 +164,6 @@ func (c *Cluster) nodesSummary(w io.Writer) {
 	}
 	_ = t.Flush()
 	c.sitesText(w)
-	c.paragraph(w, "", "For a row per node: corosync-status | less")
+	c.paragraph(w, "", "For a row per node: corosyncctl status | less")
 	_, _ = fmt.Fprintln(w)
 }

@@ -93,8 +93,8 @@ func (c *Cluster) checkSettings(add adder) {
 		}
 		add("settings-differ", []uint32{own.ID, n.ID}, strings.Join(texts, "; "),
 			"Nodes with different settings may react differently to the same failure.",
-			"Give these keys the same value in corosync.conf on all nodes, then run corosync-cfgtool -R; or use corosyncctl config apply. "+
+			"Run corosyncctl config apply with the right file; or give these keys the same value on all nodes, then run corosync-cfgtool -R. "+
 				"On Proxmox VE, edit /etc/pve/corosync.conf instead. "+
-				"Restart a node whose log says that it cannot change them, if corosync-status --ok-to-stop agrees.")
+				"Restart a node whose log says that it cannot change them, if corosyncctl ok-to-stop agrees.")
 	}
 }

@@ -30,10 +30,11 @@ var severities = map[string]string{
 	"even-votes": severityWarning, "no-realtime": severityWarning, "slow-disk": severityWarning, "service-problem": severityWarning,
 	"qdevice-down": severityWarning, "address-missing": severityWarning, "interface-down": severityWarning, "upgrade-pending": severityWarning,
 	"unsafe-quorum": severityWarning, "quorum-policy": severityWarning, "repeated-stalls": severityWarning, "restart-pending": severityWarning,
-	"service-quota": severityWarning, "service-disk-low": severityWarning,
+	"service-quota": severityWarning, "service-disk-low": severityWarning, "no-provider": severityWarning,
 	"certificate-expires": severityWarning, "witness-incomplete": severityWarning, "witness-timeouts": severityWarning,
 
 	"one-link": severityInfo, "node-silent": severityInfo, "silence-inactive": severityInfo,
+	"qdevice-waiting": severityInfo, "quorum-by-rule": severityInfo,
 }
 
 func rank(severity string) int {

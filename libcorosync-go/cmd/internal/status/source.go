@@ -24,7 +24,7 @@ var counters = []string{"stats.srp.mcast_*"}
 // keys that differ by nature are left out: totem.interface.* and totem.nodeid.
 var patterns = slices.Concat([]string{
 	"totem.[^in]*", "totem.ip_version", "totem.netmtu", "quorum.*", "nodelist.node.*", "runtime.config.totem.*", "runtime.findings.*",
-	"runtime.totem.unheard", "runtime.votequorum.wait_for_all_status", "stats.srp.mtt_rx_token", "stats.schedmiss.*.timestamp",
+	"runtime.totem.unheard", keyWaitForAll, keyVoteWait, keyVetoed, "stats.srp.mtt_rx_token", "stats.schedmiss.*.timestamp",
 	"stats.knet.node*.link*.enabled", "stats.knet.node*.link*.connected", "stats.knet.node*.link*.latency_ave",
 	"stats.knet.node*.link*.mtu", "stats.knet.node*.link*.tx_ping_packets", "stats.knet.node*.link*.rx_pong_packets",
 	"stats.knet.node*.link*.down_count", "stats.links.*", "stats.daemon.version", absencePattern, ipcmsg.MutePrefix + "*",

@@ -30,6 +30,6 @@ func (c *Cluster) checkUpgrades(add adder) {
 			why += " The last attempt failed: " + n.UpgradeError
 		}
 		add("upgrade-pending", []uint32{n.ID}, tool.Printable(what), tool.Printable(why),
-			"Run corosync-cfgtool --replace on that node, or restart corosync there during maintenance, if corosync-status --ok-to-stop agrees.")
+			"Run corosync-cfgtool --replace on that node, or restart corosync there during maintenance, if corosyncctl ok-to-stop agrees.")
 	}
 }

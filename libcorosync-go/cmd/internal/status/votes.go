@@ -107,19 +107,26 @@ func (c *Cluster) checkDevice(add adder) {
 	if c.Device == nil {
 		return
 	}
-	for state, nodes := range c.nodesBy(func(n *Node) string { return n.Device }) {
+	const waiting = "waiting"
+	for state, nodes := range c.nodesBy(func(n *Node) string {
+		if n.voteWaits() {
+			return waiting
+		}
+		return n.Device
+	}) {
 		advice := "Start or restart corosync-qdevice on those nodes."
 		switch state {
 		case deviceVoting:
+			continue
+		case waiting:
+			add("qdevice-waiting", nodes, "the new vote of "+c.Device.called()+" does not count yet on "+c.names(nodes),
+				"The other nodes may still have it, until they notice its loss.", "Wait. The vote then counts by itself.")
 			continue
 		case deviceNotVoting:
 			advice = "Check that corosync-qnetd runs and is reachable; corosync-qdevice-tool -s shows the connection."
 		}
 		if c.Device.Witness {
 			advice = "Run corosyncctl witness status on those nodes. If its host is lost, replace it with corosyncctl invite --witness."
-		}
-		if state == deviceNotVoting {
-			advice += " Without quorum, a new vote counts only after a wait, which the log of corosync shows."
 		}
 		add("qdevice-down", nodes, "the quorum device is "+state+" on "+c.names(nodes),
 			"Without its votes, the failure of a node can cost the cluster its quorum.", advice)

@@ -56,5 +56,5 @@ function drawTimeline(c) {
 		make("div", { class: "key" }, ...[["fault", "failure"], ["near", "near miss"], ["planned", "join or planned stop"]]
 			.map(([kind, text]) => make("span", {}, dot(kind), ` ${text}`))),
 		make("ol", {}, ...c.incidents.slice(0, listed).map(x => entry(c, x))),
-		c.incidents.length > listed ? make("p", { class: "soft" }, "corosync-status --incidents prints the whole history.") : null);
+		c.incidents.length > listed ? make("p", { class: "soft" }, "corosyncctl incidents prints the whole history.") : null);
 }
