@@ -447,7 +447,7 @@ func (d *votequorum1x) info(msg []byte) []byte {
 
 func (d *votequorum1x) diskInfo(msg []byte) []byte {
 	v, err := ipcmsg.ParseVotequorumInfo(msg)
-	r := ipcmsg.Votequorum1xQdiskInfo{Error: v.Error, Votes: v.QdeviceVotes, State: ipcmsg.Votequorum1xStateDead}
+	r := ipcmsg.Votequorum1xQdiskInfo{Error: v.Error, Votes: v.QdeviceVotes}
 	r.Name = []byte(string(v.QdeviceName)) // msg is written over below
 	switch {
 	case err != nil:
@@ -455,7 +455,7 @@ func (d *votequorum1x) diskInfo(msg []byte) []byte {
 	case v.Error == cserr.OK && v.Flags&ipcmsg.VotequorumInfoQdeviceRegistered == 0:
 		r = ipcmsg.Votequorum1xQdiskInfo{Error: cserr.NotExist}
 	case v.Flags&ipcmsg.VotequorumInfoQdeviceCastVote != 0:
-		r.State = ipcmsg.Votequorum1xStateMember
+		r.State = 1 // a boolean, unlike the state of a node
 	}
 	return r.Append(msg[:0])
 }

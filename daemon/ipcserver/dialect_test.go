@@ -124,7 +124,7 @@ func TestVotequorum1x(t *testing.T) {
 	}
 	d.request(ipcmsg.AppendRequest(nil, ipcmsg.Votequorum1xReqQdiskGetInfo))
 	disk, err := ipcmsg.ParseVotequorum1xQdiskInfo(d.reply(info.Append(nil)))
-	if err != nil || disk.Votes != 9 || disk.State != ipcmsg.Votequorum1xStateMember || string(disk.Name) != "disk" {
+	if err != nil || disk.Votes != 9 || disk.State != 1 || string(disk.Name) != "disk" {
 		t.Errorf("%+v, %v", disk, err)
 	}
 	// A refusal that never came to the engine is a header only.

@@ -136,7 +136,7 @@ func (r Votequorum1xQdiskPoll) Append(dst []byte) []byte {
 type Votequorum1xQdiskInfo struct {
 	Error cserr.Error
 	Votes uint32
-	State uint32 // Votequorum1xState...
+	State uint32 // 1 if the disk votes, otherwise 0
 	Name  []byte
 }
 

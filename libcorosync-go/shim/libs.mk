@@ -43,6 +43,7 @@ LIBSRC_cman        := cman.c cman_cluster.c cman_data.c cman_device.c cman_event
 LIBDEP_sam         := quorum cmap
 LIBSRC_sam         := sam.c sam_parent.c
 LIBSRC_confdb      := confdb.c confdb_reader.c
+LIBSRC_coroipcc    := coroipcc.c votequorum_1_4.c
 LIBSRC_logsys      := logsys.c logsys_names.c logsys_output.c logsys_recorder.c
 # The headers that differ in corosync 1.4 come first.
 LIBFLAGS_coroipcc  := -Iinclude/corosync-1.4
