@@ -138,7 +138,7 @@ func TestManPageReferences(t *testing.T) {
 func TestIndexListsEveryPageOnce(t *testing.T) {
 	listed := map[string]int{}
 	for _, link := range manual.Read(t, root+"/docs/README.md").Links {
-		if link.InTable && slices.Contains([]string{"Operating", "Programming", "Internals"}, link.Section) {
+		if link.InTable && slices.Contains([]string{"Operating", "Reference", "Programming", "Internals"}, link.Section) {
 			listed[link.Target]++
 		}
 	}
