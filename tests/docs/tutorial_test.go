@@ -20,19 +20,17 @@ import (
 func exampleNodes(t *testing.T) manual.Shell {
 	t.Helper()
 	cluster := netns.New(t, netns.Options{Nodes: 4, Links: 2, Transport: netns.Knet, Daemon: netns.GoDaemon(t)})
-	bin, etc := t.TempDir(), t.TempDir()
-	const tool = "libcorosync-go/cmd/corosync-"
-	installPrograms(t, bin, "daemon/cmd/corosync", "daemon/cmd/corosyncctl", tool+"cfgtool", tool+"keygen", tool+"plugin", tool+"quorumtool", tool+"status")
+	etc := t.TempDir()
 	packaging, err := filepath.Abs(root + "/packaging")
 	must(t, err)
-	env := []string{"PATH=" + bin + ":/usr/bin:/bin", "NODES=" + etc, "UNITS=" + packaging + "/systemd", "PACKAGING=" + packaging}
+	env := []string{"PATH=" + installedPath(t), "NODES=" + etc, "UNITS=" + packaging + "/systemd", "PACKAGING=" + packaging}
 
 	nodes := map[string]*netns.Node{}
 	run := func(name, script string) (string, error) {
 		if nodes[name] == nil {
 			return "", fmt.Errorf("no node is called %q", name)
 		}
-		return runShell(nodes[name], env, script)
+		return runShell(nodes[name], env, "cd /var/log || exit\n"+script) // each node has its own, for the files that a page writes
 	}
 	for _, node := range cluster.Nodes {
 		name := fmt.Sprint("node", node.ID)

@@ -78,6 +78,18 @@ for id in 1 2 3 4; do echo "192.0.2.1$id node$id"; done >>/etc/hosts`, id))
 	followReturnToDebian(t, members)
 }
 
+// TestManualOnBareNodes follows the Operating pages on systems that have only what install.md installs.
+func TestManualOnBareNodes(t *testing.T) {
+	t.Parallel()
+	harness.Require(t, harness.Long)
+	base(t, "bookworm bare")
+	nodes, _ := bareNodes(t, repository(t, "apt"))
+	run := func(node, script string) (string, error) { return nodes[node].try(offlineApt + script) }
+	manual.Read(t, "../../docs/install.md").Follow(t, run, "Debian")
+	manual.Read(t, "../../docs/getting-started.md").Follow(t, run)
+	manual.FollowOperating(t, "../../docs", run)
+}
+
 // nextRelease builds the apt repository of a release that differs from the working tree in version and commit only.
 func nextRelease(t *testing.T) string {
 	dir := t.TempDir()

@@ -6,6 +6,7 @@ systemctl() {
 	case ${*:1:$#-1} in
 	start) corosync ;;
 	stop) stop_daemon ;;
+	restart) stop_daemon && corosync ;;
 	*) unsupported systemctl "$@" ;;
 	esac
 }
@@ -16,6 +17,11 @@ stop_daemon() {
 	pid=$(</run/corosync.pid)
 	corosync-cfgtool -H --force || return
 	while [ -e "/proc/$pid" ]; do sleep 0.05; done
+}
+
+# journalctl -u corosync -n LINES. The nodes have no journal.
+journalctl() {
+	[[ $* =~ ^-u\ corosync\ -n\ [0-9]+$ ]] || unsupported journalctl "$@"
 }
 
 # scp -p FILE... NODE:/etc/corosync/

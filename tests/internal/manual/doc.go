@@ -3,7 +3,7 @@
 // Instructions are fenced code blocks:
 //
 //	sh    commands; a first line such as "# On node1, node2" names the nodes that run them
-//	text  lines that the preceding commands must print; those commands are repeated until they do
+//	text  lines that the preceding commands of the section must print; those commands are repeated until they do
 //
 // "corosyncctl join -" receives the line that the last invitation has printed.
 package manual

@@ -40,7 +40,7 @@ func (p *Page) Follow(t testing.TB, run Shell, sections ...string) {
 }
 
 func (p *Page) expectedOutput(block int) string {
-	if next := block + 1; next < len(p.Blocks) && p.Blocks[next].Language == "text" {
+	if next := block + 1; next < len(p.Blocks) && p.Blocks[next].Language == "text" && p.Blocks[next].Section == p.Blocks[block].Section {
 		return p.Blocks[next].Text
 	}
 	return ""
