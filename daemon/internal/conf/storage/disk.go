@@ -26,9 +26,10 @@ type Disk interface {
 	// Resolve follows symbolic links, if the file exists.
 	Resolve(path string) string
 	Writable(dir string) error
-	// Replaceable returns why Rename cannot replace a file, apart from the permissions of its directory.
-	Replaceable(path string) error
 }
+
+// replaceChecker is a Disk that knows more obstacles than a directory's permissions. Disk itself is part of released API.
+type replaceChecker interface{ checkReplace(path string) error }
 
 // OS is the Disk of a real machine.
 type OS struct{}
@@ -108,5 +109,4 @@ func (OS) Resolve(path string) string {
 // Writable implements Disk.
 func (OS) Writable(dir string) error { return unix.Access(dir, unix.W_OK) }
 
-// Replaceable implements Disk.
-func (OS) Replaceable(path string) error { return diskfile.CheckReplace(path) }
+func (OS) checkReplace(path string) error { return diskfile.CheckReplace(path) }

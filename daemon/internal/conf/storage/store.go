@@ -49,8 +49,10 @@ func (s Store) Obstacle() error {
 // CanReplace returns why a file cannot be replaced.
 func (s Store) CanReplace(path string) error {
 	path = s.Disk.Resolve(path)
-	if err := s.Disk.Replaceable(path); err != nil && !errors.Is(err, syscall.EROFS) { // explain has a remedy for that
-		return err
+	if disk, ok := s.Disk.(replaceChecker); ok {
+		if err := disk.checkReplace(path); err != nil && !errors.Is(err, syscall.EROFS) { // explain has a remedy for that
+			return err
+		}
 	}
 	dir := filepath.Dir(path)
 	return explain(dir, s.Disk.Writable(dir))

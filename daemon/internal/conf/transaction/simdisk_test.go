@@ -95,5 +95,3 @@ func (d *disk) Writable(string) error {
 	}
 	return nil
 }
-
-func (d *disk) Replaceable(string) error { return nil }
