@@ -33,6 +33,7 @@ type dialect interface {
 // shared1x is state of the node in 1.x that 3.x does not have.
 type shared1x struct {
 	diskName string   `handover:"diskName"` // that a quorum disk registered under
+	diskDown bool     `handover:"-"`        // that disk has not polled as available; its next poll restores this
 	hasState bool     `handover:"hasState"` // votequorum_setstate was called
 	empty    []string `handover:"empty"`    // paths of objects of 1.4 that have no keys, in their order; see confdb1x
 	scratch  []byte   `handover:"-"`        // for translations. One is enough for all connections, as they are copied at once
@@ -373,6 +374,7 @@ func (d *votequorum1x) request(req []byte) (engine, answer []byte) {
 		if err != nil {
 			return nil, status(cserr.InvalidParam)
 		}
+		d.server.legacy.diskDown = r.State == 0 && d.server.legacy.diskName != ""
 		ring := d.server.cfg.Router.Ring()
 		return ipcmsg.VotequorumQdevicePollRequest{
 			Name: []byte(d.server.legacy.diskName), CastVote: r.State != 0, RingID: ringID(ring),
@@ -404,11 +406,11 @@ func (d *votequorum1x) reply(msg []byte) []byte {
 		return d.diskInfo(msg)
 	case ipcmsg.Votequorum1xReqQdiskRegister:
 		if e == cserr.OK {
-			d.server.legacy.diskName = d.name
+			d.server.legacy.diskName, d.server.legacy.diskDown = d.name, true
 		}
 	case ipcmsg.Votequorum1xReqQdiskUnregister:
 		if e == cserr.OK {
-			d.server.legacy.diskName = ""
+			d.server.legacy.diskName, d.server.legacy.diskDown = "", false
 		}
 	case ipcmsg.Votequorum1xReqTrackStart:
 		if e == cserr.Exist {
@@ -460,6 +462,15 @@ func (d *votequorum1x) diskInfo(msg []byte) []byte {
 	return r.Append(msg[:0])
 }
 
+// diskState is the state of the device in a notification, where 1.4 marks it with a bit.
+func (d *votequorum1x) diskState() uint32 {
+	const isDevice = 0x80
+	if d.server.legacy.diskDown {
+		return ipcmsg.Votequorum1xStateDead | isDevice
+	}
+	return ipcmsg.Votequorum1xStateMember | isDevice
+}
+
 func (d *votequorum1x) translates([]byte) bool { return true }
 
 func (d *votequorum1x) event(msg []byte) []byte {
@@ -472,7 +483,7 @@ func (d *votequorum1x) event(msg []byte) []byte {
 		for i := range e.Nodes {
 			n := &e.Nodes[i]
 			if n.NodeID == 0 {
-				n.State = ipcmsg.Votequorum1xStateMember // the device is listed while it is registered
+				n.State = d.diskState() // the device is listed while it is registered
 				continue
 			}
 			n.State++ // 1.4 has joining before the others

@@ -160,7 +160,7 @@ func TestVotequorum1xEvents(t *testing.T) {
 	out := d.event(in)
 	e, err := ipcmsg.ParseVotequorumQuorumEvent(out)
 	if err != nil || header(t, out).ID != ipcmsg.Votequorum1xEventNotification || e.Context != 7 || !slices.Equal(e.Nodes,
-		[]ipcmsg.VotequorumNode{{NodeID: 1, State: 2}, {NodeID: 2, State: 3}, {NodeID: 0, State: 2}}) {
+		[]ipcmsg.VotequorumNode{{NodeID: 1, State: 2}, {NodeID: 2, State: 3}, {NodeID: 0, State: 2 | 0x80}}) {
 		t.Errorf("%+v, %v", e, err)
 	}
 	out = d.event(ipcmsg.VotequorumExpectedVotesEvent{Context: 7, ExpectedVotes: 3}.Append(nil))

@@ -75,7 +75,7 @@ static cs_error_t tell_numbers(votequorum_handle_t handle, uint32_t number, uint
 	return tell(handle, number, m, sizeof(m));
 }
 
-EXPORT cs_error_t votequorum_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks)
+EXPORT cs_error_t votequorum_1_4_initialize(votequorum_handle_t *handle, votequorum_callbacks_t *callbacks)
 {
 	struct client *c = calloc(1, sizeof(*c));
 	cs_error_t error;
@@ -97,7 +97,7 @@ EXPORT cs_error_t votequorum_initialize(votequorum_handle_t *handle, votequorum_
 	return CS_OK;
 }
 
-EXPORT cs_error_t votequorum_finalize(votequorum_handle_t handle)
+EXPORT cs_error_t votequorum_1_4_finalize(votequorum_handle_t handle)
 {
 	struct client **link, *c;
 
@@ -112,7 +112,7 @@ EXPORT cs_error_t votequorum_finalize(votequorum_handle_t handle)
 	return coroipcc_service_disconnect(handle);
 }
 
-EXPORT cs_error_t votequorum_fd_get(votequorum_handle_t handle, int *fd)
+EXPORT cs_error_t votequorum_1_4_fd_get(votequorum_handle_t handle, int *fd)
 {
 	struct client c;
 	cs_error_t error = get(handle, &c);
@@ -120,7 +120,7 @@ EXPORT cs_error_t votequorum_fd_get(votequorum_handle_t handle, int *fd)
 	return error == CS_OK ? coroipcc_fd_get(handle, fd) : error;
 }
 
-EXPORT cs_error_t votequorum_context_get(votequorum_handle_t handle, void **context)
+EXPORT cs_error_t votequorum_1_4_context_get(votequorum_handle_t handle, void **context)
 {
 	struct client c;
 	cs_error_t error = get(handle, &c);
@@ -130,7 +130,7 @@ EXPORT cs_error_t votequorum_context_get(votequorum_handle_t handle, void **cont
 	return error;
 }
 
-EXPORT cs_error_t votequorum_context_set(votequorum_handle_t handle, void *context)
+EXPORT cs_error_t votequorum_1_4_context_set(votequorum_handle_t handle, void *context)
 {
 	struct client *c;
 
@@ -141,7 +141,7 @@ EXPORT cs_error_t votequorum_context_set(votequorum_handle_t handle, void *conte
 	return c != NULL ? CS_OK : CS_ERR_BAD_HANDLE;
 }
 
-EXPORT cs_error_t votequorum_getinfo(votequorum_handle_t handle, unsigned int nodeid, struct votequorum_info *info)
+EXPORT cs_error_t votequorum_1_4_getinfo(votequorum_handle_t handle, unsigned int nodeid, struct votequorum_info *info)
 {
 	unsigned char m[24] = { 0 }, reply[56] = { 0 };
 	cs_error_t error;
@@ -153,7 +153,7 @@ EXPORT cs_error_t votequorum_getinfo(votequorum_handle_t handle, unsigned int no
 	return error;
 }
 
-EXPORT cs_error_t votequorum_qdisk_getinfo(votequorum_handle_t handle, struct votequorum_qdisk_info *info)
+EXPORT cs_error_t votequorum_1_4_qdisk_getinfo(votequorum_handle_t handle, struct votequorum_qdisk_info *info)
 {
 	unsigned char m[16] = { 0 }, reply[288] = { 0 };
 	cs_error_t error = ask(handle, QDISK_GETINFO, m, sizeof(m), reply, sizeof(reply));
@@ -165,7 +165,7 @@ EXPORT cs_error_t votequorum_qdisk_getinfo(votequorum_handle_t handle, struct vo
 	return error;
 }
 
-EXPORT cs_error_t votequorum_qdisk_register(votequorum_handle_t handle, const char *name, unsigned int votes)
+EXPORT cs_error_t votequorum_1_4_qdisk_register(votequorum_handle_t handle, const char *name, unsigned int votes)
 {
 	unsigned char m[280] = { 0 };
 	size_t n = strlen(name);
@@ -177,7 +177,7 @@ EXPORT cs_error_t votequorum_qdisk_register(votequorum_handle_t handle, const ch
 	return tell(handle, QDISK_REGISTER, m, sizeof(m));
 }
 
-EXPORT cs_error_t votequorum_trackstart(votequorum_handle_t handle, uint64_t context, unsigned int flags)
+EXPORT cs_error_t votequorum_1_4_trackstart(votequorum_handle_t handle, uint64_t context, unsigned int flags)
 {
 	unsigned char m[32] = { 0 };
 
@@ -186,22 +186,22 @@ EXPORT cs_error_t votequorum_trackstart(votequorum_handle_t handle, uint64_t con
 	return tell(handle, TRACKSTART, m, sizeof(m));
 }
 
-EXPORT cs_error_t votequorum_setexpected(votequorum_handle_t handle, unsigned int votes) { return tell_numbers(handle, SETEXPECTED, votes, 0); }
+EXPORT cs_error_t votequorum_1_4_setexpected(votequorum_handle_t handle, unsigned int votes) { return tell_numbers(handle, SETEXPECTED, votes, 0); }
 
-EXPORT cs_error_t votequorum_setvotes(votequorum_handle_t handle, unsigned int nodeid, unsigned int votes)
+EXPORT cs_error_t votequorum_1_4_setvotes(votequorum_handle_t handle, unsigned int nodeid, unsigned int votes)
 {
 	return tell_numbers(handle, SETVOTES, votes, nodeid);
 }
 
-EXPORT cs_error_t votequorum_qdisk_unregister(votequorum_handle_t handle) { return tell_numbers(handle, QDISK_UNREGISTER, 0, 0); }
+EXPORT cs_error_t votequorum_1_4_qdisk_unregister(votequorum_handle_t handle) { return tell_numbers(handle, QDISK_UNREGISTER, 0, 0); }
 
-EXPORT cs_error_t votequorum_qdisk_poll(votequorum_handle_t handle, unsigned int state) { return tell_numbers(handle, QDISK_POLL, state, 0); }
+EXPORT cs_error_t votequorum_1_4_qdisk_poll(votequorum_handle_t handle, unsigned int state) { return tell_numbers(handle, QDISK_POLL, state, 0); }
 
-EXPORT cs_error_t votequorum_setstate(votequorum_handle_t handle) { return tell_numbers(handle, SETSTATE, 0, 0); }
+EXPORT cs_error_t votequorum_1_4_setstate(votequorum_handle_t handle) { return tell_numbers(handle, SETSTATE, 0, 0); }
 
-EXPORT cs_error_t votequorum_leaving(votequorum_handle_t handle) { return tell_numbers(handle, LEAVING, 0, 0); }
+EXPORT cs_error_t votequorum_1_4_leaving(votequorum_handle_t handle) { return tell_numbers(handle, LEAVING, 0, 0); }
 
-EXPORT cs_error_t votequorum_trackstop(votequorum_handle_t handle) { return tell_numbers(handle, TRACKSTOP, 0, 0); }
+EXPORT cs_error_t votequorum_1_4_trackstop(votequorum_handle_t handle) { return tell_numbers(handle, TRACKSTOP, 0, 0); }
 
 /* deliver releases the event before its callback, which may dispatch or finalize. */
 static cs_error_t deliver(const struct client *c, const unsigned char *event)
@@ -226,7 +226,7 @@ static cs_error_t deliver(const struct client *c, const unsigned char *event)
 	return CS_ERR_LIBRARY;
 }
 
-EXPORT cs_error_t votequorum_dispatch(votequorum_handle_t handle, cs_dispatch_flags_t flags)
+EXPORT cs_error_t votequorum_1_4_dispatch(votequorum_handle_t handle, cs_dispatch_flags_t flags)
 {
 	int waits = flags == CS_DISPATCH_ONE || flags == CS_DISPATCH_BLOCKING;
 	struct client c;

@@ -160,7 +160,8 @@ func TestFunctionPages(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range exported.FindAllStringSubmatch(string(text), -1) {
-			names[m[1]] = !strings.HasPrefix(m[1], "shim_") // those are between the libraries
+			// The first are between the libraries. Programs call the second by names whose pages describe version 3.
+			names[m[1]] = !strings.HasPrefix(m[1], "shim_") && !strings.HasPrefix(m[1], "votequorum_1_4_")
 		}
 	}
 	programs, _ := filepath.Glob(filepath.Join(root, "tests", "capi", "testdata", "api", "*.c")) // one for each function
