@@ -15,6 +15,25 @@ daemon_needs_restart() {
 	timeout 30 /usr/sbin/corosync-cmapctl -g runtime.replace.program 2>&1 | grep -q CS_ERR_NOT_EXIST
 }
 
+# keeps_cipher FILE fails if the installed daemon is a build of upstream 3.2 or later that always encrypts, and uses its
+# default cipher for this file. It does so without a cipher, and for the long names. corosync-go would form a ring of its own.
+keeps_cipher() {
+	case $(corosync -v 2>/dev/null) in
+	*corosync-go* | *" unencrypted"* | *"version '3."[01].*) return 0 ;;
+	*"version '3."*) ;;
+	*) return 0 ;;
+	esac
+	if grep -Eq '^[[:space:]]*(crypto_cipher|secauth)[[:space:]]*:' "$1" &&
+		! grep -Eq '^[[:space:]]*crypto_cipher[[:space:]]*:[[:space:]]*aes-1(28|92)-cbc' "$1"; then
+		return 0
+	fi
+	cat >&2 <<TEXT
+The installed daemon encrypts with its default, aes256. The new one would not, and could not join its cluster.
+Set crypto_cipher to aes256 in the totem section of $1. That changes nothing for the installed daemon.
+TEXT
+	return 1
+}
+
 policy_forbids_reload() {
 	[ -x /usr/sbin/policy-rc.d ] || return 1
 	unit=corosync
