@@ -18,7 +18,7 @@ func (p *Plan) quorumConf(w io.Writer) {
 		fmt.Fprintf(w, "  device {\n    model: net\n    votes: 1\n    sync_timeout: %d\n  }\n", arbiterTimeout.Milliseconds())
 	}
 	if p.DeviceVotes > 0 {
-		fmt.Fprintf(w, "  device {\n    model: net\n    votes: %d\n  }\n", p.DeviceVotes)
+		fmt.Fprintf(w, "  device {\n    model: net\n    votes: %d\n    net {\n      host: 192.0.2.250\n    }\n  }\n", p.DeviceVotes)
 	}
 	if p.TwoNode && p.listed() == 2 || p.Without > 0 && p.Nodes == 3 { // as pcs does it
 		fmt.Fprint(w, "  two_node: 1\n")

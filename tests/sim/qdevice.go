@@ -12,6 +12,9 @@ import (
 	"github.com/corosync-go/corosync/tests/internal/faults"
 )
 
+// qdeviceName is the one that corosync-qdevice registers.
+const qdeviceName = "Qdevice"
+
 // qdevice is corosync-qdevice on one node. Unlike arbiterClient, it waits for the reports of the other nodes.
 type qdevice struct {
 	conn      *conn
@@ -20,6 +23,26 @@ type qdevice struct {
 	casting   bool
 	due       clock.Instant // of the next poll
 	responded clock.Instant // when the daemon last ran
+	// noticesAt is set while the server has no connection. Until then the device repeats its last vote, and then withdraws it.
+	noticesAt clock.Instant
+	hangs     bool // instead of withdrawing it
+}
+
+// poll repeats a vote when that is due, and reports a new one at once.
+func (d *qdevice) poll(now clock.Instant, vote bool) {
+	if now >= d.due || vote != d.casting {
+		d.casting, d.due = vote, now.Add(5*time.Second)
+		d.conn.send(ipcmsg.VotequorumQdevicePollRequest{Name: []byte(qdeviceName), CastVote: vote, RingID: d.ring}.Append(nil))
+	}
+}
+
+// pollAlone is all that a device does without a server.
+func (d *qdevice) pollAlone(now clock.Instant) {
+	if now < d.noticesAt && d.due != 0 {
+		d.poll(now, d.casting)
+	} else if now >= d.noticesAt && !d.hangs {
+		d.poll(now, false)
+	}
 }
 
 // reply repeats a poll that has overtaken the registration. corosync-qdevice waits for that instead.
@@ -46,11 +69,13 @@ type qnetd struct {
 }
 
 // startQnetd does nothing without an algorithm.
-func (c *Cluster) startQnetd(algorithm string) {
-	if algorithm != "" {
-		q := &qnetd{c: c, algorithm: algorithm, devices: make([]*qdevice, len(c.hosts))}
-		q.step()
+func (c *Cluster) startQnetd(algorithm string) *qnetd {
+	if algorithm == "" {
+		return nil
 	}
+	q := &qnetd{c: c, algorithm: algorithm, devices: make([]*qdevice, len(c.hosts))}
+	q.step()
+	return q
 }
 
 // connect gives each daemon that has started a device.
@@ -65,7 +90,7 @@ func (q *qnetd) connect() {
 		h.nextPID++
 		d := &qdevice{}
 		if d.conn = h.proc.connect(service.Votequorum, h.nextPID, d); d.conn != nil {
-			d.conn.send(ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(arbiterName)}.Append(nil))
+			d.conn.send(ipcmsg.VotequorumQdeviceRequest{ID: ipcmsg.VotequorumReqQdeviceRegister, Name: []byte(qdeviceName)}.Append(nil))
 			d.conn.send(ipcmsg.VotequorumTrackStartRequest{TrackFlags: ipcmsg.TrackChanges}.Append(nil))
 			q.devices[i] = d
 		}
@@ -81,7 +106,9 @@ func (q *qnetd) step() {
 			continue
 		}
 		d.conn.p.loop.Input(func() { d.responded = q.c.world.Now() })
-		if !d.members.Empty() && now.Sub(d.responded) < faults.DeviceTimeout {
+		if d.noticesAt != 0 {
+			d.pollAlone(now)
+		} else if !d.members.Empty() && now.Sub(d.responded) < faults.DeviceTimeout {
 			connected = append(connected, d)
 		}
 	}
@@ -91,9 +118,8 @@ func (q *qnetd) step() {
 			vote = d.casting
 		}
 		// A device repeats its last vote, except in a ring for which it has none yet.
-		if (decided || d.due != 0) && (now >= d.due || vote != d.casting) {
-			d.casting, d.due = vote, now.Add(5*time.Second)
-			d.conn.send(ipcmsg.VotequorumQdevicePollRequest{Name: []byte(arbiterName), CastVote: vote, RingID: d.ring}.Append(nil))
+		if decided || d.due != 0 {
+			d.poll(now, vote)
 		}
 	}
 	q.c.world.After(50*time.Millisecond, q.step)
