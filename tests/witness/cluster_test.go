@@ -181,7 +181,7 @@ func (c *cluster) boot() {
 			c.sh(id, "corosync >>/var/log/daemon.out 2>&1")
 			c.startClients(id)
 		} else {
-			c.sh(id, "mkdir -p /run/corosync-qnetd && "+c.qnetd+" >/dev/null 2>&1")
+			c.startQnetd()
 		}
 	}
 }
@@ -253,8 +253,12 @@ func (c *cluster) recover() {
 }
 
 func (c *cluster) restartWitness() {
-	c.sh(c.hosts['W'][0], "kill $(cat /run/corosync-qnetd/*.pid); while [ -e /run/corosync-qnetd/corosync-qnetd.sock ]; do sleep 0.02; done; sleep 0.1; "+
-		c.qnetd+" >/dev/null 2>&1")
+	c.sh(c.hosts['W'][0], "kill $(cat /run/corosync-qnetd/*.pid); while [ -e /run/corosync-qnetd/corosync-qnetd.sock ]; do sleep 0.02; done; sleep 0.1")
+	c.startQnetd()
+}
+
+func (c *cluster) startQnetd() {
+	c.sh(c.hosts['W'][0], "mkdir -p /run/corosync-qnetd && "+c.qnetd+" >/dev/null 2>&1")
 }
 
 // restartCrashedWitness does what the unit of corosync-qnetd does. Its ffsplit dereferences the empty nodelist of a new client
@@ -265,7 +269,7 @@ func (c *cluster) restartCrashedWitness() {
 	}
 	if out, _ := c.try(c.hosts['W'][0], "corosync-qnetd-tool -s 2>&1 || true"); strings.Contains(out, "Connection refused") { // its socket is left
 		c.t.Logf("%s: corosync-qnetd has crashed", c.subject)
-		c.sh(c.hosts['W'][0], c.qnetd+" >/dev/null 2>&1")
+		c.startQnetd()
 	}
 }
 
