@@ -18,6 +18,7 @@ import (
 
 	"github.com/corosync-go/corosync/daemon/clock"
 	"github.com/corosync-go/corosync/daemon/internal/conf/servicefile"
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
 	"github.com/corosync-go/corosync/daemon/internal/process/sched"
 	"github.com/corosync-go/corosync/daemon/loop"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
@@ -191,6 +192,10 @@ func (p *process) start(name string, door int, stateDir string) error {
 			amfFile + "=" + os.Getenv(amfFile), "STATE_DIRECTORY=" + stateDir},
 		ExtraFiles:  []*os.File{f, theirs},
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, PidFD: &p.fd},
+	}
+	// Other executables may have been built without support for FIPS mode.
+	if mode, base := fips.Setting(), filepath.Base(program); mode != "" && (base == servicefile.Runner || base == servicefile.Fencer) {
+		cmd.Env = append(cmd.Env, "GODEBUG="+mode)
 	}
 	if err := cmd.Start(); err != nil {
 		return err

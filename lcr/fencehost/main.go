@@ -39,6 +39,10 @@ See corosync-fence(8).
 func Main() {
 	version.HandleFlag("corosync-fence")
 	agent.Supervise()
+	if err := hostio.FollowKernelFIPS(); err != nil {
+		fmt.Fprintln(os.Stderr, "corosync-fence:", err)
+		os.Exit(1)
+	}
 	usageError := func(_ *cli.Context, err error, _ bool) error { return fmt.Errorf("%w; see corosync-fence --help", err) }
 	app := &cli.App{
 		Name: "corosync-fence", CustomAppHelpTemplate: help, HideHelpCommand: true, OnUsageError: usageError,

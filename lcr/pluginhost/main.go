@@ -21,7 +21,11 @@ func Main() {
 		fmt.Print(help)
 		return
 	}
-	if err := run(os.Args[1:]); err != nil {
+	err := hostio.FollowKernelFIPS()
+	if err == nil {
+		err = run(os.Args[1:])
+	}
+	if err != nil {
 		hostio.ReportError(err)
 		fmt.Fprintln(os.Stderr, "corosync-plugin:", err)
 		os.Exit(1)

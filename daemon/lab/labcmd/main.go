@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/corosync-go/corosync/daemon/internal/process/fips"
 	cluster "github.com/corosync-go/corosync/daemon/lab"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
@@ -123,6 +124,10 @@ func Main() {
 		os.Exit(cluster.Stage(func() int { return 1 }))
 	case len(os.Args) > 2 && os.Args[1] == observerCommand:
 		os.Exit(observe(os.Args[2]))
+	}
+	if err := fips.FollowKernel(); err != nil {
+		fmt.Fprintln(os.Stderr, "corosync-lab:", err)
+		os.Exit(1)
 	}
 	code, err := run(os.Args[1:], os.Stdout)
 	if err != nil {

@@ -15,12 +15,17 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/exporter"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/tool"
 	"github.com/corosync-go/corosync/libcorosync-go/cmd/internal/webserver"
+	"github.com/corosync-go/corosync/libcorosync-go/internal/fips"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/nss"
 	"github.com/corosync-go/corosync/libcorosync-go/internal/termtext"
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
 func main() {
+	if err := fips.FollowKernel(); err != nil {
+		fmt.Fprintln(os.Stderr, "corosync-exporter:", err)
+		os.Exit(1)
+	}
 	cli.HelpPrinter = termtext.FitHelp(cli.HelpPrinter)
 	app := &cli.App{
 		Name:            "corosync-exporter",

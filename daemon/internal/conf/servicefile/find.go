@@ -16,6 +16,8 @@ const (
 	Directory = "/usr/lib/corosync/components"
 	// Runner is the executable that contains most bundled services, and runs plug-ins.
 	Runner = "corosync-plugin"
+	// Fencer is the executable of the fencing service.
+	Fencer = "corosync-fence"
 	// PluginSuffix ends the name of a plug-in of corosync 1.x.
 	PluginSuffix = ".lcrso"
 
@@ -50,7 +52,7 @@ func bundled(name string) string {
 	case slices.Contains(native, name):
 		return Runner
 	case name == ipcmsg.FenceService:
-		return "corosync-fence"
+		return Fencer
 	}
 	return ""
 }

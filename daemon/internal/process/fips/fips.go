@@ -21,7 +21,7 @@ func kernelEnabled() bool {
 // at startup. It returns nil if nothing is to be done. A fips140 setting in GODEBUG takes precedence.
 func FollowKernel() error {
 	godebug := os.Getenv("GODEBUG")
-	if fips140.Enabled() || hasSetting(godebug) || !kernelEnabled() {
+	if fips140.Enabled() || Setting() != "" || !kernelEnabled() {
 		return nil
 	}
 	if pureGo {
@@ -46,8 +46,14 @@ func executable() string {
 	return self
 }
 
-func hasSetting(godebug string) bool {
-	return slices.ContainsFunc(strings.Split(godebug, ","), func(s string) bool { return strings.HasPrefix(s, "fips140=") })
+// Setting returns the part of GODEBUG that selects the mode, such as "fips140=on", or "" if there is none.
+func Setting() string {
+	for _, s := range slices.Backward(strings.Split(os.Getenv("GODEBUG"), ",")) {
+		if strings.HasPrefix(s, "fips140=") {
+			return s
+		}
+	}
+	return ""
 }
 
 // CheckHash returns an error if FIPS mode is on and the module does not have the hash, named as in corosync.conf.

@@ -1,0 +1,5 @@
+//go:build !purego
+
+package fips
+
+const pureGo = false
