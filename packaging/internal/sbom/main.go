@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
-	"debug/buildinfo"
 	"debug/elf"
 	"fmt"
 	"io/fs"
@@ -20,6 +19,7 @@ import (
 	cdx "github.com/CycloneDX/cyclonedx-go"
 
 	"github.com/corosync-go/corosync/libcorosync-go/version"
+	"github.com/corosync-go/corosync/packaging/internal/bundled"
 )
 
 func main() {
@@ -39,6 +39,7 @@ func main() {
 }
 
 func describe(dir fs.FS) (*cdx.BOM, error) {
+	var inventory bundled.Inventory
 	var files []string
 	var graph []cdx.Dependency
 	components := map[string]cdx.Component{}
@@ -53,34 +54,41 @@ func describe(dir fs.FS) (*cdx.BOM, error) {
 		hash := cdx.Hash{Algorithm: cdx.HashAlgoSHA256, Value: fmt.Sprintf("%x", sha256.Sum256(content))}
 		components[path] = cdx.Component{BOMRef: path, Type: cdx.ComponentTypeFile, Name: path, Hashes: &[]cdx.Hash{hash}}
 		refs := []string{}
-		for _, m := range linkedModules(content) {
-			components[m.BOMRef], refs = m, append(refs, m.BOMRef)
+		linked, err := inventory.Add(content)
+		for _, m := range linked {
+			refs = append(refs, module(m.Path, m.Version).BOMRef)
 		}
 		files, graph = append(files, path), append(graph, cdx.Dependency{Ref: path, Dependencies: &refs})
-		return nil
+		return err
 	})
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range inventory.Modules() {
+		ids, err := m.Licenses()
+		if err != nil {
+			return nil, err
+		}
+		c := module(m.Path, m.Version)
+		c.Licenses = licenses(ids...)
+		components[c.BOMRef] = c
+	}
 
 	product := module("github.com/corosync-go/corosync", "v"+version.Number())
-	product.Type, product.Licenses = cdx.ComponentTypeApplication, &cdx.Licenses{{License: &cdx.License{ID: "BSD-3-Clause"}}}
+	product.Type, product.Licenses = cdx.ComponentTypeApplication, licenses(bundled.Own)
 	bom := cdx.NewBOM()
 	bom.Metadata = &cdx.Metadata{Component: &product}
 	bom.Dependencies = new(append(graph, cdx.Dependency{Ref: product.BOMRef, Dependencies: &files}))
 	bom.Components = new(slices.SortedFunc(maps.Values(components), func(a, b cdx.Component) int { return cmp.Compare(a.BOMRef, b.BOMRef) }))
-	return bom, err
+	return bom, nil
 }
 
-// linkedModules returns none for a file that was compiled from C.
-func linkedModules(content []byte) []cdx.Component {
-	info, err := buildinfo.Read(bytes.NewReader(content))
-	if err != nil {
-		return nil
+// licenses uses an expression for several, because a list does not say whether all apply.
+func licenses(ids ...string) *cdx.Licenses {
+	if len(ids) == 1 {
+		return &cdx.Licenses{{License: &cdx.License{ID: ids[0]}}}
 	}
-	modules := []cdx.Component{module("stdlib", "v"+strings.TrimPrefix(info.GoVersion, "go"))}
-	for _, dep := range info.Deps {
-		dep = cmp.Or(dep.Replace, dep)
-		modules = append(modules, module(dep.Path, dep.Version))
-	}
-	return modules
+	return &cdx.Licenses{{Expression: strings.Join(ids, " AND ")}}
 }
 
 func module(path, number string) cdx.Component {

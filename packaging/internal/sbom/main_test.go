@@ -23,6 +23,11 @@ func TestDescribe(t *testing.T) {
 	if want := []string{"bin/a", "bin/b", "lib/c.so", "github.com/CycloneDX/cyclonedx-go", "stdlib"}; !slices.Equal(names, want) {
 		t.Errorf("components %v, want %v", names, want)
 	}
+	for i, want := range []string{"Apache-2.0", "BSD-3-Clause"} {
+		if c := (*bom.Components)[3+i]; c.Licenses == nil || (*c.Licenses)[0].License.ID != want {
+			t.Errorf("%s has the licences %v, want %s", c.Name, c.Licenses, want)
+		}
+	}
 	var counts []int
 	for _, d := range *bom.Dependencies {
 		counts = append(counts, len(*d.Dependencies))
