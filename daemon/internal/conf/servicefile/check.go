@@ -16,6 +16,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/config"
 	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/process/diskfile"
+	"github.com/corosync-go/corosync/daemon/internal/process/selinux"
 )
 
 const (
@@ -121,14 +122,27 @@ func checkStorage(dir string, isNew bool) error {
 		return checkStorage(parent, isNew)
 	}
 	if cause, ok := errors.AsType[*fs.PathError](err); ok {
-		return fmt.Errorf("cannot store its state in %s: %w", dir, cause.Err)
+		return fmt.Errorf("cannot store its state in %s: %w", dir, selinux.Explain(cause.Err, "dir write", dir))
 	} else if err != nil {
 		return err
 	}
+	err = checkMap(f)
 	_, _ = f.Close(), os.Remove(f.Name())
+	if err != nil {
+		return fmt.Errorf("cannot map its database in %s: %w", dir, err)
+	}
 	var stat unix.Statfs_t
 	if isNew && unix.Statfs(dir, &stat) == nil && stat.Blocks > 0 && stat.Bavail*uint64(stat.Bsize) < minSpace {
 		return fmt.Errorf("cannot store its state in %s: less than %d MB are free", dir, minSpace>>20)
 	}
 	return nil
+}
+
+// checkMap finds a policy that forbids mmap(2), which the database needs.
+func checkMap(f *os.File) error {
+	memory, err := unix.Mmap(int(f.Fd()), 0, 1, unix.PROT_READ, unix.MAP_SHARED)
+	if err != nil {
+		return selinux.Explain(err, "file map", f.Name())
+	}
+	return unix.Munmap(memory)
 }

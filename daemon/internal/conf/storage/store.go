@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/process/selinux"
 )
 
 // stagedSuffix differs from the names that people give to their drafts, because staged files are deleted.
@@ -64,7 +65,7 @@ func explain(dir string, err error) error {
 		return fmt.Errorf("%s is read-only for the daemon; corosync.service needs ReadWritePaths=%[1]s, "+
 			"which takes effect with a restart, not with a live upgrade; or its file system is mounted read-only", dir)
 	case err != nil:
-		return fmt.Errorf("cannot write to %s: %w", dir, err)
+		return fmt.Errorf("cannot write to %s: %w", dir, selinux.Explain(err, "dir write", dir))
 	}
 	return nil
 }
