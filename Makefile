@@ -20,13 +20,18 @@ INSTALL     ?= install
 DAEMON      := daemon/cmd/corosync
 CTL         := daemon/cmd/corosyncctl
 SERVICES    := lcr/cmd/corosync-plugin lcr/cmd/corosync-fence
-# These are symbolic links to corosync-tools.
-TOOL_NAMES  := $(addprefix corosync-,blackbox cfgtool cmapctl cpgtool keygen quorumtool xmlproc)
+# These are symbolic links to corosync-tools. A link has the SELinux label of its target, so the tools to which a policy
+# gives a label are files of their own: corosync-cfgtool (Fedora, RHEL) and corosync-cmapctl (Debian).
+TOOL_NAMES  := $(addprefix corosync-,blackbox cpgtool keygen quorumtool xmlproc)
 TOOLS       := $(filter-out $(addprefix %/,$(notdir $(SERVICES)) $(TOOL_NAMES)),$(patsubst %/main.go,%,$(wildcard libcorosync-go/cmd/*/main.go)))
 SIMULATOR   := daemon/cmd/corosync-vqsim
 LAB         := daemon/cmd/corosync-lab
 PROGRAMS    := $(DAEMON) $(CTL) $(SERVICES) $(SIMULATOR) $(LAB) $(TOOLS)
 LINKS       := $(if $(filter %/corosync-tools,$(PROGRAMS)),$(TOOL_NAMES))
+# no, all, or tools: all but the real-time processes, in which the dynamic loader would let a preloaded library start threads.
+PIE         ?= no
+PIE_PROGRAMS := $(if $(filter all,$(PIE)),$(PROGRAMS),$(if $(filter tools,$(PIE)),$(filter-out $(DAEMON) $(SERVICES),$(PROGRAMS))))
+$(if $(filter no tools all,$(PIE)),,$(error invalid PIE=$(PIE); want no, tools or all))
 # These go to bin, everything else to sbin.
 IN_BIN      := corosync-blackbox corosync-vqsim corosync-lab corosync-xmlproc
 # The client libraries, as pkg-config and the linker know them, and the release whose interface they have.
@@ -59,9 +64,16 @@ check-arch:
 	@arch=$$($(GO) env GOARCH) && case $$arch in 386|arm|mips|mipsle) \
 	  echo "corosync needs a 64-bit architecture, such as amd64, arm64, ppc64le or s390x; GOARCH is $$arch" >&2; exit 1;; esac
 
+# $(call go-build,PROGRAMS,FLAGS)
+go-build = $(if $(1),GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath $(2) -tags "$$(echo urfave_cli_no_docs $(TAGS) | tr ' ' $(COMMA))" \
+  -ldflags "$(strip $(LDFLAGS) $(COMMIT_FLAG))" -o $(BUILDDIR)/ $(addprefix ./,$(1)))
+
+# The go command would write through a link that the build of an earlier release has left.
 build-go: check-arch
 	@mkdir -p $(BUILDDIR)
-	GOFIPS140=$(FIPS_MODULE) $(GO) build -trimpath -tags "$$(echo urfave_cli_no_docs $(TAGS) | tr ' ' ,)" -ldflags "$(strip $(LDFLAGS) $(COMMIT_FLAG))" -o $(BUILDDIR)/ $(addprefix ./,$(PROGRAMS))
+	@for p in $(notdir $(PROGRAMS)); do [ ! -L $(BUILDDIR)/$$p ] || rm $(BUILDDIR)/$$p || exit 1; done
+	$(call go-build,$(filter-out $(PIE_PROGRAMS),$(PROGRAMS)))
+	$(call go-build,$(PIE_PROGRAMS),-buildmode=pie)
 	@for n in $(LINKS); do ln -sf corosync-tools $(BUILDDIR)/$$n || exit 1; done
 
 include tests/tests.mk
@@ -102,6 +114,7 @@ install: build install-libs ## install into DESTDIR; honours PREFIX LIBDIR SYSCO
 	@t=$(DESTDIR)$(SYSCONFDIR)/dbus-1/system.d/corosync-signals.conf; [ -e $$t ] || $(INSTALL) -D -m 0644 packaging/etc/corosync-signals.conf $$t
 	@$(INSTALL) -D -m 0644 packaging/etc/COROSYNC-MIB.txt $(DESTDIR)$(PREFIX)/share/snmp/mibs/COROSYNC-MIB.txt
 	@$(INSTALL) -D -m 0644 packaging/augeas/corosync.aug $(DESTDIR)$(PREFIX)/share/augeas/lenses/corosync.aug
+	@$(INSTALL) -D -m 0644 packaging/selinux/corosync-go.cil $(DESTDIR)$(PREFIX)/share/corosync/selinux/corosync-go.cil
 	@for f in packaging/monitoring/dashboard.json packaging/monitoring/alerts.yml; do \
 	  $(INSTALL) -D -m 0644 $$f $(DESTDIR)$(PREFIX)/share/corosync/monitoring/$$(basename $$f) || exit 1; done
 	@for m in $(wildcard packaging/man/*.[1-8]); do $(INSTALL) -D -m 0644 $$m $(DESTDIR)$(MANDIR)/man$${m##*.}/$$(basename $$m) || exit 1; done

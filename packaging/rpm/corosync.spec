@@ -1,5 +1,5 @@
 # Packages under the names of Fedora and RHEL. `make package` fills %%{root} with make install, and says
-# which version it is; nothing is compiled here.
+# which version it is and which licences the bundled Go modules have; nothing is compiled here.
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global use_source_date_epoch_as_buildtime 1
@@ -14,7 +14,7 @@ Summary:  Cluster engine: daemon and tools (Go implementation)
 Epoch:    1
 Version:  %{version}
 Release:  1
-License:  BSD-3-Clause
+License:  %{license_corosync}
 URL:      https://github.com/corosync-go/corosync
 # Programs of the distribution need its libraries. They work with this daemon. They are required by soname,
 # because the distributions name their packages differently. libcfg.so.7 came with corosync 3.
@@ -35,6 +35,7 @@ a key-value service, a lock service and the other SA Forum services.
 
 %package vqsim
 Summary: Cluster engine: votequorum simulator
+License: %{license_corosync_vqsim}
 Epoch:   0
 
 %description vqsim
@@ -44,6 +45,7 @@ a corosync.conf.
 
 %package plugin
 Summary: Cluster engine: host for corosync 1.x plug-ins
+License: BSD-3-Clause
 Epoch:   0
 # The host needs the corosync-plugin(8) of its release. The alternative permits the return to the distribution's daemon.
 Requires: (corosync = 1:%{version}-%{release} or corosync < 1:0)
@@ -55,6 +57,7 @@ services that come with corosync do not need it.
 
 %package exporter
 Summary: Cluster engine: Prometheus exporter
+License: %{license_corosync_exporter}
 Epoch:   0
 Requires: corosync
 Requires(pre): /usr/sbin/useradd
@@ -65,6 +68,7 @@ Prometheus. A Grafana dashboard and alert rules are included.
 
 %package -n corosynclib
 Summary: Cluster engine: client libraries
+License: %{license_corosynclib}
 Epoch:   0
 
 %description -n corosynclib
@@ -75,6 +79,7 @@ and libSaTmr of openais.
 
 %package -n corosynclib-devel
 Summary:  Cluster engine: development files
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosynclib%{?_isa} = %{version}-%{release}
 Requires: libqb-devel
@@ -87,6 +92,7 @@ client libraries.
 
 %package -n libcoroipcc
 Summary:  Cluster engine: corosync 1.x IPC client library
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosynclib%{?_isa} = %{version}-%{release}
 
@@ -96,6 +102,7 @@ those that corosync-plugin runs.
 
 %package -n libcoroipcc-devel
 Summary:  Cluster engine: libcoroipcc development files
+License:  BSD-3-Clause
 Epoch:    0
 Requires: libcoroipcc%{?_isa} = %{version}-%{release}
 Requires: corosynclib-devel%{?_isa} = %{version}-%{release}
@@ -106,14 +113,16 @@ corosync 1.x service.
 
 %package -n liblogsys
 Summary: Cluster engine: corosync 1.x logging library
+License: BSD-3-Clause
 Epoch:   0
 
 %description -n liblogsys
-liblogsys writes the messages of applications written for corosync 1.x to files,
-standard error and syslog, and keeps a flight recorder.
+liblogsys writes the messages of applications written for corosync 1.x to
+files, standard error and syslog, and keeps a flight recorder.
 
 %package -n liblogsys-devel
 Summary:  Cluster engine: liblogsys development files
+License:  BSD-3-Clause
 Epoch:    0
 Requires: liblogsys%{?_isa} = %{version}-%{release}
 
@@ -123,6 +132,7 @@ liblogsys.
 
 %package plugin-devel
 Summary:  Cluster engine: development files for corosync 1.x plug-ins
+License:  BSD-3-Clause
 Epoch:    0
 Requires: libcoroipcc-devel%{?_isa} = %{version}-%{release}
 Requires: liblogsys-devel%{?_isa} = %{version}-%{release}
@@ -132,6 +142,7 @@ Headers for building a service engine that corosync-plugin runs.
 
 %package -n cmanlib
 Summary:  Cluster engine: CMAN compatibility library
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosynclib%{?_isa} = %{version}-%{release}
 
@@ -141,6 +152,7 @@ Suite 3, such as cman_tool and qdiskd, run on corosync.
 
 %package -n cmanlib-devel
 Summary:  Cluster engine: libcman development files
+License:  BSD-3-Clause
 Epoch:    0
 Requires: cmanlib%{?_isa} = %{version}-%{release}
 
@@ -151,27 +163,33 @@ The header and linker symlink for building applications with libcman.
 # the service.
 %package go
 Summary:  Cluster engine: transitional package for the daemon and tools
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosync >= 1:3.2.0+go
 
 %description go
 The daemon and tools are now in the package corosync.
+This package is empty, and can be removed.
 
 %package go-libs
 Summary:  Cluster engine: transitional package for the client libraries
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosynclib%{?_isa} >= 3.2.0+go
 
 %description go-libs
 The client libraries are now in corosynclib.
+This package is empty, and can be removed.
 
 %package go-dev
 Summary:  Cluster engine: transitional package for the development files
+License:  BSD-3-Clause
 Epoch:    0
 Requires: corosynclib-devel%{?_isa} >= 3.2.0+go
 
 %description go-dev
 The development files are now in corosynclib-devel.
+This package is empty, and can be removed.
 
 %install
 cp -a %{root}/. %{buildroot}
@@ -259,9 +277,13 @@ fi
 %postun -n libcoroipcc -p /sbin/ldconfig
 %post -n liblogsys -p /sbin/ldconfig
 %postun -n liblogsys -p /sbin/ldconfig
+%post -n cmanlib -p /sbin/ldconfig
+%postun -n cmanlib -p /sbin/ldconfig
 
 %files
 %license /usr/share/licenses/corosync/LICENSE
+%dir /usr/share/licenses/corosync
+%license /usr/share/licenses/corosync/NOTICES
 %dir /etc/corosync
 %dir /etc/corosync/uidgid.d
 %config(noreplace) /etc/corosync/corosync.conf.example
@@ -299,12 +321,16 @@ fi
 
 %files vqsim
 %license /usr/share/licenses/corosync/LICENSE
+%dir /usr/share/licenses/corosync-vqsim
+%license /usr/share/licenses/corosync-vqsim/NOTICES
 /usr/bin/corosync-vqsim
 /usr/share/man/man8/corosync-vqsim.8*
 /usr/share/bash-completion/completions/corosync-vqsim
 
 %files exporter
 %license /usr/share/licenses/corosync/LICENSE
+%dir /usr/share/licenses/corosync-exporter
+%license /usr/share/licenses/corosync-exporter/NOTICES
 %dir /etc/corosync/uidgid.d/read-only
 %config(noreplace) /etc/corosync/uidgid.d/read-only/corosync-exporter
 /usr/sbin/corosync-exporter
@@ -315,6 +341,8 @@ fi
 
 %files -n corosynclib
 %license /usr/share/licenses/corosync/LICENSE
+%dir /usr/share/licenses/corosynclib
+%license /usr/share/licenses/corosynclib/NOTICES
 /usr/lib64/*.so.*
 /usr/lib64/libcorosync-go*.so
 %exclude /usr/lib64/libcoroipcc.so.*

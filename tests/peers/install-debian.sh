@@ -32,7 +32,7 @@ if [ "${1:-}" != minimal ]; then
     )
 fi
 if [ "${1:-}" = long ]; then
-    packages+=(rpm createrepo-c gnupg qemu-system-{x86,arm,ppc,misc} qemu-utils cpio kmod etcd-server)
+    packages+=(lintian rpmlint rpm createrepo-c gnupg qemu-system-{x86,arm,ppc,misc} qemu-utils cpio kmod etcd-server)
 fi
 
 missing=()

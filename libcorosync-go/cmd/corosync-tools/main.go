@@ -16,7 +16,7 @@ import (
 	"github.com/corosync-go/corosync/libcorosync-go/version"
 )
 
-// commands has the names of TOOL_NAMES in the Makefile.
+// commands has the names of TOOL_NAMES in the Makefile, and those of two tools that are also installed separately.
 var commands = map[string]func(){
 	"blackbox":   blackbox.Main,
 	"cfgtool":    cfgtool.Main,

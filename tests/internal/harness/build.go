@@ -103,7 +103,7 @@ func Program(t testing.TB, pkg string, flags ...string) string {
 }
 
 // oneExecutable matches the tools that are installed as links to corosync-tools.
-var oneExecutable = regexp.MustCompile(`^libcorosync-go/cmd/corosync-(blackbox|cfgtool|cmapctl|cpgtool|keygen|quorumtool)$`)
+var oneExecutable = regexp.MustCompile(`^libcorosync-go/cmd/corosync-(blackbox|cpgtool|keygen|quorumtool)$`)
 
 // EarlyProgram is [Program] for TestMain. The tests that use the result must call [DependOnSources].
 func EarlyProgram(pkg string, flags ...string) (string, error) {
