@@ -194,6 +194,12 @@ This package is empty, and can be removed.
 %install
 cp -a %{root}/. %{buildroot}
 
+%pre
+%include %{live_upgrade}
+if [ -e /etc/corosync/corosync.conf ] && [ -z "${COROSYNC_SKIP_CHECK:-}" ]; then
+    keeps_cipher /etc/corosync/corosync.conf || exit 1
+fi
+
 # An upgrade restarts nothing: the administrator says when a node leaves. So a configuration that the new
 # daemon refuses does no harm yet, but must be known.
 %post

@@ -27,7 +27,7 @@ func TestSwitchKeepsCipher(t *testing.T) {
 		{"version '3.2.0' This is corosync-go", "", false},
 		{"version '3.1.9'", "", false},
 	} {
-		for _, name := range []string{"corosync.preinst"} {
+		for _, name := range []string{"corosync.preinst", "%pre"} {
 			root := t.TempDir()
 			script := filepath.Join(root, "script")
 			if err := os.WriteFile(script, []byte(maintainerScript(t, name, root)), 0o600); err != nil {
