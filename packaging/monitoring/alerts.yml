@@ -53,8 +53,8 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} is missing from the membership of {{ $labels.instance }}
           description: >-
-            `corosync-status --incidents` shows why it left. Check that {{ $labels.node }} is up, and run
-            `corosync-status --check` there. Remove a decommissioned node from the nodelist.
+            `corosyncctl incidents` shows why it left. Check that {{ $labels.node }} is up, and run
+            `corosyncctl status --check` there. Remove a decommissioned node from the nodelist.
 
       - alert: CorosyncNodeStopped
         expr: max by (job, node) (corosync_node_stopped) == 1
@@ -121,7 +121,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} saw {{ $value | humanize }} membership changes in 30 minutes"
           description: >-
-            The membership is flapping, and each change pauses message delivery. `corosync-status --incidents` shows
+            The membership is flapping, and each change pauses message delivery. `corosyncctl incidents` shows
             the causes. Typical ones are a faulty link, a paused host and a token timeout that is too short.
 
       - alert: CorosyncNodeStallsRing
@@ -131,7 +131,7 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} repeatedly stalls the ring
           description: >-
-            Its pauses or outages are too short for an eviction, but delay all clients. `corosync-status --check`
+            Its pauses or outages are too short for an eviction, but delay all clients. `corosyncctl status --check`
             shows which it is. Look for VM snapshots, swapping or a flapping link on {{ $labels.node }}.
 
       - alert: CorosyncNetworkStallsRing
@@ -192,9 +192,9 @@ groups:
         annotations:
           summary: corosync on {{ $labels.instance }} does not run the installed version
           description: >-
-            `corosync-status --check` shows why the last live upgrade failed. Fix the cause and run
+            `corosyncctl status --check` shows why the last live upgrade failed. Fix the cause and run
             `corosync-cfgtool --replace` on that node, or restart corosync there during maintenance, if
-            `corosync-status --ok-to-stop` agrees.
+            `corosyncctl ok-to-stop` agrees.
 
       - alert: CorosyncServiceFailed
         expr: corosync_service_state{state="failed"} == 1
@@ -204,7 +204,7 @@ groups:
         annotations:
           summary: service {{ $labels.service }} on {{ $labels.instance }} cannot start, or keeps exiting
           description: >-
-            `corosync-status --check` shows how it has failed, and the corosync log has its standard error.
+            `corosyncctl status --check` shows how it has failed, and the corosync log has its standard error.
             `corosync-cfgtool --replace NAME FILE` runs another executable.
 
       - alert: CorosyncServiceUnavailable
@@ -216,7 +216,7 @@ groups:
           summary: service {{ $labels.service }} on {{ $labels.instance }} is not serving requests
           description: >-
             It waits for quorum, for a node with a later state or for fencing, or it hangs.
-            `corosync-status --check` shows the cause and the remedy.
+            `corosyncctl status --check` shows the cause and the remedy.
 
       - alert: CorosyncServiceQuota
         expr: >-
@@ -259,5 +259,5 @@ groups:
         annotations:
           summary: the replicas of service {{ $labels.service }} differ
           description: >-
-            The service is not deterministic, or memory is damaged. `corosync-status --check` names the
+            The service is not deterministic, or memory is damaged. `corosyncctl status --check` names the
             nodes and the remedy.
