@@ -354,7 +354,7 @@ func TestFileLength(t *testing.T) {
 
 // topLevel is the closed list of entries of the root.
 var topLevel = []string{"daemon", "libcorosync-go", "include", "lcr", "tests", "packaging", "docs", "Makefile", "go.mod", "go.sum",
-	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE",
+	"corosync.conf.example", "README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "LICENSE",
 }
 
 func TestTopLevel(t *testing.T) {
