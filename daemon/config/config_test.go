@@ -26,7 +26,7 @@ func withNodes(n int, extra string) string {
 	return b.String() + "}\n"
 }
 
-// The first rows are the table in docs/timeouts.md.
+// The first rows are the table in docs/eviction.md.
 func TestDerivedValues(t *testing.T) {
 	for _, tc := range []struct {
 		nodes                               int

@@ -10,7 +10,7 @@
 // Package braceconf has the grammar.
 //
 // This package owns the table of keys (schema.go), the formulas of derived values, the search for the local node, and the
-// reload. docs/timeouts.md has the formulas, and docs/configuration.md the steps of a reload. The effect of a value belongs
+// reload. docs/eviction.md has the formulas, and docs/configuration-reference.md the steps of a reload. The effect of a value belongs
 // to others: totem, votequorum and logsys take it from Config or from the map.
 //
 // Values go through the map because clients may write keys while the daemon runs. Derived values are then computed again.

@@ -68,7 +68,7 @@ const (
 // ErrReload says that a reload was refused. The reasons have been logged.
 var ErrReload = errors.New("config: reload refused")
 
-// Commit makes a candidate live; docs/configuration.md has the steps. m is the live map, old the running configuration.
+// Commit makes a candidate live; docs/configuration-reference.md has the steps. m is the live map, old the running configuration.
 //
 // apply puts the new values into the running totem, and must change nothing if it fails. Commit returns the new
 // configuration, or ErrReload. A refusal writes only its status and its reason to m.

@@ -257,7 +257,7 @@ type Host interface {
 	Shutdown(reason string)
 	// Exit ends the process at once with this status, without a leave message.
 	Exit(status int)
-	// Reload reads the configuration again and applies it. The steps are in docs/configuration.md. done is called on the
+	// Reload reads the configuration again and applies it. The steps are in docs/configuration-reference.md. done is called on the
 	// owner goroutine at the end. If changedCrypto is true, the phase messages of the new encryption have to follow.
 	Reload(done func(changedCrypto bool, err error))
 	// CryptoPhase applies phase 1 (activate) or 2 (clean up) of a crypto reconfiguration.

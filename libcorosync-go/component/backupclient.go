@@ -18,7 +18,7 @@ type Restorer = replica.Restorer
 // ErrUncertain says that a restore was interrupted. All nodes will have either the previous state or the backup.
 var ErrUncertain = errors.New("the result of the restore is not known")
 
-// Backup is the stream of a backup file; see docs/backups.md. If it is read slowly, the service does not wait.
+// Backup is the stream of a backup file; see docs/snapshot-format.md. If it is read slowly, the service does not wait.
 type Backup struct {
 	// Estimate is roughly its size in bytes, or 0.
 	Estimate int64

@@ -8,7 +8,7 @@ import (
 // raceRound is the time in which each side of a race has one turn.
 const raceRound = 2 * (agentTimeout + 3*fenceDelay/2)
 
-// race is a fence race of two nodes. It keeps to the timing assumption of docs/fencing.md, and uses up most of it.
+// race is a fence race of two nodes. It keeps to the timing assumption of docs/fencing-reference.md, and uses up most of it.
 func (d *draw) race() {
 	p, s, node := d.p, &d.p.Service, 1+d.IntN(2)
 	s.Switch, s.Login = fenceDelay/20+upTo(d.Rand, fenceDelay*7/10), pick(d.Rand, 0, upTo(d.Rand, agentTimeout-fenceDelay))

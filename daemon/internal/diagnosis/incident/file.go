@@ -16,7 +16,7 @@ const (
 	maxLines    = 4096
 )
 
-// header is the first line of the file; docs/incidents.md describes the format.
+// header is the first line of the file; docs/diagnosis-reference.md describes the format.
 type header struct {
 	Version int    `json:"version"`
 	LastID  uint64 `json:"last_id"`

@@ -56,7 +56,7 @@ func (w witness) usesTLS(text []byte) bool {
 	return w.Host != "" && !slices.Contains([]string{"off", "no", "0"}, strings.ToLower(value(text, deviceTLSKey)))
 }
 
-// witnessTimeouts returns quorum.device.timeout and sync_timeout. docs/two-nodes.md derives them.
+// witnessTimeouts returns quorum.device.timeout and sync_timeout. docs/quorum-reference.md derives them.
 func witnessTimeouts(cfg *config.Config, text []byte) (timeout, sync time.Duration) {
 	const defaultToken = 3000
 	token := time.Duration(cmp.Or(number(text, "totem.token"), defaultToken)) * time.Millisecond

@@ -57,7 +57,7 @@ func TestVoteOfTheWitness(t *testing.T) {
 	}
 }
 
-// The rules are those of docs/two-nodes.md.
+// The rules are those of docs/quorum-reference.md.
 func TestWitnessTimeouts(t *testing.T) {
 	for _, c := range []struct{ token, consensus, want uint32 }{
 		{3000, 3600, 3000}, {1000, 1200, 1250}, {5000, 6000, 5000}, {30000, 36000, 10000}, {5500, 1100, 3000},
