@@ -86,6 +86,9 @@ func openDatabase(f *os.File) (db *bolt.DB, err error) {
 		db, err = bolt.Open(f.Name(), 0o600, &bolt.Options{FreelistType: bolt.FreelistMapType, OpenFile: open})
 		return err
 	})
+	if errors.Is(err, syscall.EACCES) { // the file is open, so this is mmap
+		err = fmt.Errorf("%w; a policy such as SELinux must allow the permission file map; see SELinux in corosync(8)", err)
+	}
 	return db, err
 }
 
