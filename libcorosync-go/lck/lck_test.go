@@ -118,14 +118,15 @@ func TestUnlockWithExpiredContext(t *testing.T) {
 
 // Contexts end at every stage of Lock. In the end the service has only the resources that the client keeps open for reuse.
 func TestCancelledLocksLeakNothing(t *testing.T) {
-	ctx, c := start(t)
+	_, c := start(t)
 	for i := range 600 {
-		short, cancel := context.WithTimeout(ctx, time.Duration(i)*time.Microsecond/2)
+		short, cancel := context.WithTimeout(t.Context(), time.Duration(i)*time.Microsecond/2)
 		if l, err := c.Lock(short, fmt.Sprint("leak ", i), lck.Exclusive); err == nil {
 			_ = l.Unlock(short)
 		}
 		cancel()
 	}
+	ctx := onenode.Context(t) // only now, because the time of the loop depends on the host's load
 	service, err := component.Dial(ctx, "openais_lck", component.Options{})
 	if err != nil {
 		t.Fatal(err)
