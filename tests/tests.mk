@@ -43,9 +43,10 @@ test-vm: ## GFS2, OCFS2, sbd, the watchdog, durable checkpoints and other archit
 	$(call run,vm,-p 1 -timeout 0 $(call tagged,vm))
 
 # The cluster tests run the daemon as a separate, uninstrumented process, and a simulated cluster has one goroutine.
-# So for tests/ a sample that covers the harnesses' own goroutines is enough.
+# So for tests/ a sample that covers the harnesses' own goroutines is enough. SEQUENTIAL are long computations on one goroutine.
+SEQUENTIAL := TestCrowd|TestFullQueue|TestPredictionsMatchVotequorum|TestReservedNeverRefused|TestSchema|TestSchemaDrift
 race: modules ## the race detector on the packages that use goroutines (needs gcc)
-	CGO_ENABLED=1 $(call run,,-race -p 4 $(call packages,$(GOROUTINES),daemon lcr libcorosync-go tests/clustertest tests/kv))
+	CGO_ENABLED=1 $(call run,,-race -p 4 -skip '^($(SEQUENTIAL))$$' $(call packages,$(GOROUTINES),daemon lcr libcorosync-go tests/clustertest tests/kv))
 	CGO_ENABLED=1 SEEDS=10 $(call run,cluster,-race -run '^TestSim$$|^TestThreeNodes$$/go' ./tests/sim ./tests/netns)
 
 netns: ## real daemons in network namespaces (root or user namespaces)
