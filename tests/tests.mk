@@ -2,7 +2,7 @@
 
 FUZZTIME   ?= 10s
 # Each step is the arguments of one make.
-LONG_STEPS ?= test-slow test-timing test-vm sim-modes sim-large sim-constants sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
+LONG_STEPS ?= test-minimal test-slow test-timing test-vm sim-modes sim-large sim-constants sim-config sim-mutants admin fuzz compare 'bench PAGE=' microbench
 export WITH SEEDS SEED FIRST LOG DURATION
 
 # $(call run,TAGS,ARGUMENTS) is go test with a summary. Tests mostly wait, so many run at once; the harness limits the load.
@@ -16,7 +16,7 @@ LONGEST := $(addprefix ./tests/,capi interop netns packages platforms sim)
 GOROUTINES := ^\s*go |\bchan\b|"sync(/atomic)?"|(time|context)\.AfterFunc|tests/onenode"
 
 TIERS := check test test-system test-slow test-timing test-vm race compat netns interop
-.PHONY: $(TIERS) test-long modules compat-baseline fuzz sim sim-modes sim-large sim-constants sim-config sim-mutants admin chaos soak compare bench microbench
+.PHONY: $(TIERS) test-long test-minimal modules compat-baseline fuzz sim sim-modes sim-large sim-constants sim-config sim-mutants admin chaos soak compare bench microbench
 $(TIERS): SHELL := bash
 $(TIERS): .SHELLFLAGS := -o pipefail -c
 
@@ -32,6 +32,10 @@ test-system: modules ## the tests that need root or peers: the C daemon, Pacemak
 test-long: ## all that CI leaves out, for hours; LONG_STEPS selects parts
 	@failed=; for step in $(LONG_STEPS); do $(MAKE) $$step || failed="$$failed 'make $$step'"; done; \
 	  if [ -n "$$failed" ]; then echo "test-long: failed:$$failed"; exit 1; fi
+
+test-minimal: ## make demo and make test in a Debian with only Go, gcc and make, as a user and as root (needs root)
+	tests/peers/minimal-root.sh user make -s demo test DEMOFLAGS=-cluster
+	tests/peers/minimal-root.sh root make -s demo test DEMOFLAGS=-cluster
 
 test-slow: modules ## the cluster and system tiers, with their long cases
 	$(call run,cluster$(COMMA)system$(COMMA)long,-p 2 -timeout 4h $(call tagged,(cluster|system)))

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 const (
@@ -120,6 +122,7 @@ func TestSequencerMutantsFail(t *testing.T) {
 type mutant struct{ macros, property string }
 
 func checkMutants(t *testing.T, file string, mutants []mutant) {
+	harness.Require(t, harness.Long)
 	for _, mutant := range mutants {
 		t.Run(mutant.macros, func(t *testing.T) {
 			report := verify(t, file, mutant.macros+" PROPERTY="+mutant.property, "-O0")

@@ -21,7 +21,7 @@ const withoutDWARF = "LDFLAGS=-w"
 func TestCrossCompile(t *testing.T) {
 	for _, a := range architectures {
 		t.Run(a.goarch, func(t *testing.T) {
-			if a == arm64 || a == ppc64le { // s390x differs most
+			if a != amd64 {
 				harness.Require(t, harness.Long)
 			}
 			dir := install(t, a, withoutDWARF) + prefix

@@ -257,6 +257,9 @@ func (m *codeMutant) hunt(t *testing.T, bin string) string {
 func TestCodeMutants(t *testing.T) {
 	harness.Require(t, harness.System)
 	want := os.Getenv(envAll)
+	if want == "" {
+		harness.Require(t, harness.Long)
+	}
 	bins := buildMutants(t)
 	// The binary without an active mutant is the daemon as it is.
 	if got, want := strings.TrimSpace(runBinary(bins[""], "", []string{envHash + "=3"})), fmt.Sprintf("%016x", Run(3, Options{LogLevel: -1}).Hash); got != want {
