@@ -46,9 +46,7 @@ func installedPath(t *testing.T) string {
 
 func TestOperatingPages(t *testing.T) {
 	t.Parallel()
-	run := exampleNodes(t)
-	manual.Read(t, root+"/docs/getting-started.md").Follow(t, run)
-	manual.FollowOperating(t, root+"/docs", run)
+	manual.FollowOperating(t, root+"/docs", exampleCluster(t))
 }
 
 func TestLabPage(t *testing.T) {

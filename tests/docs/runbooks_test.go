@@ -66,8 +66,7 @@ func TestRunbooks(t *testing.T) {
 	for _, section := range sections {
 		t.Run(section, func(t *testing.T) {
 			t.Parallel()
-			run := exampleNodes(t)
-			manual.Read(t, root+"/docs/getting-started.md").Follow(t, run)
+			run := exampleCluster(t)
 			output(t, run, "node1", "corosyncctl kv enable && corosyncctl kv put kept 1")
 			for _, step := range runbooks[section].before {
 				output(t, run, step[0], step[1])

@@ -48,6 +48,16 @@ func exampleNodes(t *testing.T) manual.Shell {
 	return run
 }
 
+// exampleCluster follows getting-started.md. It mutes the warnings that depend on the test host and on the user, because
+// later pages wait for a healthy cluster.
+func exampleCluster(t *testing.T) manual.Shell {
+	t.Helper()
+	run := exampleNodes(t)
+	manual.Read(t, root+"/docs/getting-started.md").Follow(t, run)
+	output(t, run, "node1", "corosyncctl status --mute no-realtime && corosyncctl status --mute slow-disk")
+	return run
+}
+
 func output(t *testing.T, run manual.Shell, node, script string) string {
 	t.Helper()
 	out, err := run(node, script)
