@@ -60,6 +60,8 @@ type WitnessTask struct {
 type Certificate struct {
 	CA  []byte `json:"ca"`  // DER
 	Key []byte `json:"key"` // PKCS #12 with an empty password, which includes the cluster's certificate
+	// Unnamed is that certificate in DER, if Key gives it no nickname.
+	Unnamed []byte `json:"unnamed,omitempty"`
 }
 
 // WitnessReport is the result of a WitnessTask.

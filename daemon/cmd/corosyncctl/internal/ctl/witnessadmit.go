@@ -190,11 +190,10 @@ func (a *admission) certify(ctx context.Context, offer *witnessMessage, w *witne
 		}
 		offer.UUID, a.cluster = value(named.text, api.UUIDKey), clusterOf(named.text)
 	}
-	request, err := qdevice.NewRequest(ctx, offer.Cluster)
+	request, err := qdevice.NewRequest(offer.Cluster)
 	if err != nil {
 		return nil, err
 	}
-	defer request.Close()
 	a.send(message{Step: stepRequest, Witness: &witnessMessage{UUID: offer.UUID, DER: request.DER}})
 	m, err := a.expect(ctx, stepSigned)
 	if err != nil {
@@ -204,7 +203,7 @@ func (a *admission) certify(ctx context.Context, offer *witnessMessage, w *witne
 	if err := a.onMembers(ctx, api.WitnessTask{Action: api.WitnessCheck, Address: w.address()}); err != nil {
 		return nil, err
 	}
-	return request.Complete(ctx, m.Witness.CA, m.Witness.DER)
+	return request.Complete(m.Witness.CA, m.Witness.DER)
 }
 
 // switchWitness puts a witness in place, or else returns to the previous state.
@@ -217,7 +216,10 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 		return err
 	}
 	old := witnessOf(before.Text)
-	oldCertificate, _ := qdevice.Export(ctx) // there may be none
+	var oldCertificate *api.Certificate
+	if old.Managed {
+		oldCertificate, _ = qdevice.Export(ctx) // this node may lack it
+	}
 	if old.ID == w.ID {
 		w.Site = cmp.Or(w.Site, old.Site)
 	}

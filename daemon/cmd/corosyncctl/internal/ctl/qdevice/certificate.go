@@ -2,7 +2,6 @@ package qdevice
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/pem"
@@ -63,8 +62,15 @@ func (d database) load(ctx context.Context, data []byte, name string, args ...st
 	return errors.Join(err, os.Remove(path))
 }
 
-func (d database) trust(ctx context.Context, ca []byte) error {
-	return d.load(ctx, ca, "certutil", "-A", "-n", caNickname, "-t", "CT,c,c")
+func (d database) fill(ctx context.Context, c *api.Certificate) error {
+	err := d.load(ctx, c.CA, "certutil", "-A", "-n", caNickname, "-t", "CT,c,c")
+	if err == nil && c.Unnamed != nil { // pk12util keeps the nickname of a certificate that it finds
+		err = d.load(ctx, c.Unnamed, "certutil", "-A", "-n", clusterNickname, "-t", ",,")
+	}
+	if err != nil {
+		return err
+	}
+	return d.load(ctx, c.Key, "pk12util")
 }
 
 // certificate returns the one that lasts longest, because a renewal leaves several under one nickname.
@@ -101,48 +107,6 @@ func (d database) export(ctx context.Context) (*api.Certificate, error) {
 	key, err := os.ReadFile(path)
 	return &api.Certificate{CA: ca.Raw, Key: key}, err
 }
-
-// Request is a new key of a cluster, which awaits its certificate. It must be closed.
-type Request struct {
-	// DER is the signing request.
-	DER []byte
-	db  database
-}
-
-// NewRequest generates a key. corosync-qnetd compares the subject with the name of the cluster.
-func NewRequest(ctx context.Context, cluster string) (*Request, error) {
-	dir, err := os.MkdirTemp("/run", "corosyncctl-key-")
-	if err != nil {
-		return nil, err
-	}
-	r := &Request{db: database(dir)}
-	noise, request := r.db.path("noise"), r.db.path("request")
-	if err = errors.Join(r.db.create(ctx), os.WriteFile(noise, []byte(rand.Text()+rand.Text()), 0o600)); err == nil {
-		_, err = r.db.tool(ctx, "certutil", "-R", "-s", "CN="+cluster, "-z", noise, "-o", request)
-	}
-	if err == nil {
-		r.DER, err = os.ReadFile(request)
-	}
-	if err != nil {
-		r.Close()
-		return nil, err
-	}
-	return r, nil
-}
-
-// Complete joins the key with the certificate that a CA has issued for it.
-func (r *Request) Complete(ctx context.Context, ca, issued []byte) (*api.Certificate, error) {
-	if err := r.db.trust(ctx, ca); err != nil {
-		return nil, err
-	}
-	if err := r.db.load(ctx, issued, "certutil", "-A", "-n", clusterNickname, "-t", "u,u,u"); err != nil {
-		return nil, err
-	}
-	return r.db.export(ctx)
-}
-
-// Close deletes the key.
-func (r *Request) Close() { _ = os.RemoveAll(string(r.db)) }
 
 const nodeDatabase = database(api.CertificateDir)
 
@@ -191,7 +155,7 @@ func Install(ctx context.Context, c *api.Certificate, managed bool) error {
 		return err
 	}
 	// The scripts of corosync-qdevice expect the password file.
-	err := errors.Join(next.trust(ctx, c.CA), next.load(ctx, c.Key, "pk12util"), os.WriteFile(next.path("pwdfile.txt"), nil, 0o600))
+	err := errors.Join(next.fill(ctx, c), os.WriteFile(next.path("pwdfile.txt"), nil, 0o600))
 	if err == nil && managed {
 		err = nodestate.WriteFile(next.path(filepath.Base(api.WitnessMark)), nil, 0o600)
 	}
