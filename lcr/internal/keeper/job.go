@@ -185,11 +185,7 @@ func (j *Job) follow(pass func(message)) error {
 	}
 	err := j.keeper.Wait()
 	if err != nil {
-		new(tree).kill(reap(0, nil), func(pids []int) {
-			for _, pid := range pids {
-				pass(message{msgSurvivor, int64(pid), -1})
-			}
-		})
+		new(tree).kill(reap(0, nil), func(pid int) { pass(message{msgSurvivor, int64(pid), -1}) })
 	}
 	return err
 }

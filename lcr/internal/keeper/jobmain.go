@@ -209,11 +209,9 @@ func terminate(s syscall.Signal, childless, lost <-chan struct{}) {
 
 func (k *jobKeeper) killJob(childless <-chan struct{}) {
 	k.wake.set(hostio.LeaseNow())
-	k.kill(childless, func(pids []int) {
-		for _, pid := range pids {
-			if k.detached || !k.tell(msgSurvivor, pid) {
-				complain(Describe(pid))
-			}
+	k.kill(childless, func(pid int) {
+		if k.detached || !k.tell(msgSurvivor, pid) {
+			complain(Describe(pid))
 		}
 	})
 }

@@ -75,11 +75,7 @@ func keep(command []string) error {
 	for alive && t.await(timer, t.socket, t.deadline) {
 		alive = t.update()
 	}
-	t.kill(childless, func(pids []int) {
-		for _, pid := range pids {
-			_ = message{msgSurvivor, int64(pid), -1}.send(socketFD)
-		}
-	})
+	t.kill(childless, func(pid int) { _ = message{msgSurvivor, int64(pid), -1}.send(socketFD) })
 	return nil
 }
 
@@ -166,7 +162,7 @@ func (t *tree) await(timer, socket int, until time.Duration) bool {
 }
 
 // kill repeats until no child is left, because a process may fork while it is being killed.
-func (t *tree) kill(childless <-chan struct{}, survived func(pids []int)) {
+func (t *tree) kill(childless <-chan struct{}, survived func(pid int)) {
 	go sweep(childless, survived)
 	var dying []process
 	for _, p := range t.adopted {

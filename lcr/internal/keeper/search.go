@@ -7,6 +7,8 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -17,6 +19,8 @@ const (
 	searchDelay = 50 * time.Millisecond
 	// survivorDelay is how long a process may take to exit after SIGKILL before it is reported.
 	survivorDelay = time.Second
+	// maxSuspects bounds the descriptors of processes that await that report. Further ones are left to the next search.
+	maxSuspects = 256
 	// searchPause is the ratio of the pause after a search to its duration.
 	searchPause = 10
 	// pidLimit is the kernel's PID_MAX_LIMIT.
@@ -110,9 +114,12 @@ func candidates(root int) iter.Seq[int] {
 	}
 }
 
-// sweep kills the descendants that the lists of children miss, until done is closed. It reports each survivor once.
-func sweep(done <-chan struct{}, report func(pids []int)) {
-	began, reported := time.Now(), map[int]bool{}
+// sweep kills the descendants that the lists of children miss, until done is closed. It reports each survivor once, on
+// another goroutine, and without waiting for the end of a search: trying all IDs takes seconds.
+func sweep(done <-chan struct{}, report func(pid int)) {
+	var suspects sync.Map // by ID; a survivor stays
+	var survivors atomic.Bool
+	slots := make(chan struct{}, maxSuspects)
 	for pause := searchDelay; ; {
 		select {
 		case <-done:
@@ -120,17 +127,25 @@ func sweep(done <-chan struct{}, report func(pids []int)) {
 		case <-time.After(pause):
 		}
 		start := time.Now()
-		var survivors []int
 		for p := range eachDescendant(os.Getpid()) {
-			if p.signal(unix.SIGKILL) != unix.ESRCH && start.Sub(began) >= survivorDelay && !reported[p.pid] {
-				survivors, reported[p.pid] = append(survivors, p.pid), true
+			if _, known := suspects.Load(p.pid); p.signal(unix.SIGKILL) == unix.ESRCH || known || len(slots) == cap(slots) {
+				p.close()
+				continue
 			}
-			p.close()
+			slots <- struct{}{}
+			suspects.Store(p.pid, nil)
+			time.AfterFunc(survivorDelay, func() {
+				if p.exited() {
+					suspects.Delete(p.pid)
+				} else {
+					survivors.Store(true)
+					report(p.pid)
+				}
+				p.close()
+				<-slots
+			})
 		}
-		if len(survivors) > 0 {
-			report(survivors)
-		}
-		if pause = survivorDelay; len(reported) > 0 {
+		if pause = survivorDelay; survivors.Load() {
 			pause = max(pause, searchPause*time.Since(start))
 		}
 	}
