@@ -172,7 +172,7 @@ var hazards = []hazard{
 	{mode: "hazards descriptors", plain: "", build: linked},     // a race with the start of the runtime there: not asserted
 	{mode: "hazards dlopen", plain: passes, build: linked},      // a library of Go is never unloaded, and nothing else is asked
 	{mode: "hazards daemon", plain: `each_thread\(NULL\) == 0`, build: linked},
-	{mode: "hazards first-call 15000", plain: `hangs`, build: linked},    // in a child whose parent made no call
+	{mode: "hazards first-call", plain: `hangs`, build: linked},          // in a child whose parent made no call
 	{mode: "resources lock-first 25000 30000", plain: "", build: linked}, // the runtime is there before: what it takes afterwards varies
 	{mode: "resources lock-later 25000 30000", plain: `locked (first|later): resident|skip: `, build: linked},
 	{mode: "resources limits as", plain: `failed to reserve|fatal error|child failed|child died|hangs`, build: linked},

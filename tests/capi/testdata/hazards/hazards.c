@@ -677,39 +677,18 @@ static void mode_daemon(void)
 	CHECK(each_thread(NULL) == 0);
 }
 
-/* The first call after the load is below argv[2] microseconds, in the best of processes: others use the machine too. */
-static void mode_first_call(char **argv)
+/* The first call is made in a child. tests/bench compares its duration with that of upstream's libraries. */
+static void mode_first_call(void)
 {
-	uint64_t best = UINT64_MAX;
-	int i;
+	pid_t pid = fork();
 
-	for (i = 0; i < 300 && best / 1000 > (uint64_t)atol(argv[2]); i++) {
-		int pipefd[2];
-		uint64_t took;
-		pid_t pid;
+	if (pid == 0) {
+		corosync_cfg_handle_t cfg;
 
-		CHECK(pipe(pipefd) == 0);
-		pid = fork();
-		if (pid == 0) {
-			corosync_cfg_handle_t cfg;
-			uint64_t start = now_ns();
-
-			OK(corosync_cfg_initialize(&cfg, NULL));
-			took = now_ns() - start;
-			CHECK(write(pipefd[1], &took, sizeof(took)) == sizeof(took));
-			_exit(0);
-		}
-		child_ok(pid);
-		CHECK(read(pipefd[0], &took, sizeof(took)) == sizeof(took));
-		close(pipefd[0]);
-		close(pipefd[1]);
-		if (took < best)
-			best = took;
+		OK(corosync_cfg_initialize(&cfg, NULL));
+		_exit(0);
 	}
-	if (getenv("SHOW") != NULL)
-		fprintf(stderr, "first call %lu us\n", (unsigned long)(best / 1000));
-	if (best / 1000 > (uint64_t)atol(argv[2]))
-		DIE("first call takes %lu us", (unsigned long)(best / 1000));
+	child_ok(pid);
 }
 
 static void mode_after_exec(void) { CHECK(each_thread(NULL) == 0); }
@@ -732,7 +711,7 @@ static const struct mode modes[] = {
 	{ "descriptors", mode_descriptors, NULL, 0 },
 	{ "dlopen", mode_dlopen, NULL, 0 },
 	{ "daemon", mode_daemon, NULL, 0 },
-	{ "first-call", NULL, mode_first_call, 1 },
+	{ "first-call", mode_first_call, NULL, 0 },
 	{ "after-exec", mode_after_exec, NULL, 0 },
 };
 
