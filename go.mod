@@ -11,7 +11,7 @@ require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/aymanbagabas/go-udiff v0.4.2
 	github.com/charmbracelet/x/ansi v0.12.4
-	github.com/charmbracelet/x/term v0.2.2
+	github.com/charmbracelet/x/term v0.2.3
 	github.com/coreos/go-systemd/v22 v22.8.0
 	github.com/dsnet/compress v0.0.1
 	github.com/godbus/dbus/v5 v5.2.4
@@ -20,7 +20,7 @@ require (
 	github.com/mattn/go-pointer v0.0.1
 	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/prometheus/client_golang v1.25.0
-	github.com/prometheus/exporter-toolkit v0.21.0
+	github.com/prometheus/exporter-toolkit v0.22.1
 	github.com/sirupsen/logrus v1.10.3
 	github.com/tidwall/btree/v2 v2.0.0
 	github.com/urfave/cli/v2 v2.27.7
