@@ -164,12 +164,13 @@ func TestInterruptedWitness(t *testing.T) {
 	c.ctl(1, done, "config set quorum.two_node=1 --accept split-brain")
 	defer c.guard(1, 2)()
 	for i, reached := range []string{
-		"ls /run/corosyncctl-key-*", "grep -q 'host: 10.77.0.4' /etc/corosync/corosync.conf", "test -e " + nodeDatabase + ".new",
+		"grep -q 'Installing the certificate' /run/notes", "grep -q 'host: 10.77.0.4' /etc/corosync/corosync.conf",
+		"test -e " + nodeDatabase + ".new || test " + nodeDatabase + "/cert9.db -nt /run/notes.start", // the first is brief
 		"grep -q 'host: 10.77.0.4' /etc/corosync/corosync.conf && grep -q model: /etc/corosync/corosync.conf",
 	} {
 		witness := 3 + i%2
 		inviter := c.Node(1).Spawn("invite", c.argv(fmt.Sprintf(
-			"rm -rf /run/corosyncctl-key-*; corosyncctl invite --witness --wait >/run/line & until { %s; } 2>/dev/null; do sleep 0.005; done; kill -9 $!", reached))...)
+			"touch /run/notes.start; corosyncctl invite --witness --wait >/run/line 2>/run/notes & until { %s; } 2>/dev/null; do sleep 0.005; done; kill -9 $!", reached))...)
 		c.eventually(1, "grep -q join /run/line")
 		_, _ = c.Node(witness).TryTimeout(timeout, "", c.argv(c.sh(1, done, "cat /run/line; rm /run/line"))...)
 		if _, ended := inviter.Wait(timeout); !ended {

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"software.sslmate.com/src/go-pkcs12"
+
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
 	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
@@ -22,6 +24,9 @@ const (
 	caNickname      = "QNet CA"
 	clusterNickname = "Cluster Cert"
 )
+
+// keyFile, in the directory of a database, is the PKCS #12 file from which Install has filled it.
+const keyFile = "corosyncctl.p12"
 
 // ID identifies a witness by the certificate of its CA.
 func ID(ca []byte) string { return fmt.Sprintf("%.8x", sha256.Sum256(ca)) }
@@ -65,7 +70,7 @@ func (d database) load(ctx context.Context, data []byte, name string, args ...st
 func (d database) fill(ctx context.Context, c *api.Certificate) error {
 	err := d.load(ctx, c.CA, "certutil", "-A", "-n", caNickname, "-t", "CT,c,c")
 	if err == nil && c.Unnamed != nil { // pk12util keeps the nickname of a certificate that it finds
-		err = d.load(ctx, c.Unnamed, "certutil", "-A", "-n", clusterNickname, "-t", ",,")
+		err = errors.Join(d.load(ctx, c.Unnamed, "certutil", "-A", "-n", clusterNickname, "-t", ",,"), os.WriteFile(d.path(keyFile), c.Key, 0o600))
 	}
 	if err != nil {
 		return err
@@ -90,10 +95,26 @@ func (d database) certificate(ctx context.Context, nickname string) (latest *x50
 	return latest, nil
 }
 
+// savedKey returns keyFile and its certificate, unless that is no longer the one in use. It saves a slow export.
+func (d database) savedKey(ctx context.Context) ([]byte, *x509.Certificate) {
+	key, _ := os.ReadFile(d.path(keyFile)) // other tools leave none
+	_, saved, err := pkcs12.Decode(key, "")
+	if err != nil {
+		return nil, nil
+	}
+	if own, err := d.certificate(ctx, clusterNickname); err != nil || !own.Equal(saved) {
+		return nil, nil
+	}
+	return key, saved
+}
+
 func (d database) export(ctx context.Context) (*api.Certificate, error) {
 	ca, err := d.certificate(ctx, caNickname)
 	if err != nil {
 		return nil, err
+	}
+	if key, own := d.savedKey(ctx); key != nil {
+		return &api.Certificate{CA: ca.Raw, Key: key, Unnamed: own.Raw}, nil
 	}
 	dir, err := os.MkdirTemp("/run", "corosyncctl-key-")
 	if err != nil {
