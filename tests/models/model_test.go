@@ -70,6 +70,7 @@ func checkRule(t *testing.T, file, optimization string, bounds ...string) {
 }
 
 func TestRule(t *testing.T) {
+	harness.Require(t, harness.Long)
 	checkRule(t, primaryModel, "-O1",
 		"NODES=3 SESSIONS=2",
 		"NODES=3 SESSIONS=2 DURABLE=7",
@@ -91,6 +92,7 @@ func TestMutantsFail(t *testing.T) {
 }
 
 func TestMajorityRule(t *testing.T) {
+	harness.Require(t, harness.Long)
 	checkRule(t, majorityModel, "-O1", "SESSIONS=2 FAULTS=1")
 	checkRule(t, majorityModel, "-O0", "SESSIONS=1 FAULTS=3", "SESSIONS=1 FAULTS=1 SILENT=1")
 }

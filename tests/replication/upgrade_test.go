@@ -50,10 +50,16 @@ func rollingUpgrades(t *testing.T, commit string) {
 	})
 	if commit != release.Second {
 		t.Run(commit+"/durable", func(t *testing.T) {
+			if commit == release.Latest {
+				harness.Require(t, harness.Long) // the next case covers this release
+			}
 			t.Parallel()
 			rollingUpgrade(t, commit, true, replaceNode)
 		})
 		t.Run(commit+"/durable with a UUID", func(t *testing.T) {
+			if commit != release.Latest {
+				harness.Require(t, harness.Long)
+			}
 			t.Parallel()
 			rollingUpgrade(t, commit, true, replaceNode, netns.KV{Key: "cluster_uuid", Value: "0123456789abcdef"})
 		})

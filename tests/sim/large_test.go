@@ -11,11 +11,13 @@ import (
 
 // TestLargeSearch runs the first seeds of make sim-large.
 func TestLargeSearch(t *testing.T) {
+	harness.Require(t, harness.System)
 	runSeeds(t, 1, 15, "large")
 }
 
 // Beyond ten nodes, probes start later and end sooner. The rules for evictions must hold there too.
 func TestFaultyNodeAmongMany(t *testing.T) {
+	harness.Require(t, harness.System)
 	runSeeds(t, 1, 6, "nodes=11-20 lasting passing")
 }
 

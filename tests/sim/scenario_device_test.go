@@ -18,7 +18,7 @@ func TestStalledRingWithADeviceAccumulatesNoWrites(t *testing.T) {
 	t.Parallel()
 	const writesInTwoSeconds = 8
 	splits := 0
-	for n := range uint64(120) {
+	for n := range sample(uint64(120)) {
 		s := fiveMinutes(n, 2, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: 90})
 		s.Device, s.Token, s.Duration = faults.FFSplit, 3*time.Second, 40*time.Second
 		if n%2 == 1 { // the first messages can still be delivered, when the send queue is long

@@ -27,7 +27,7 @@ func TestPacingMakesNoCulprit(t *testing.T) {
 // A whole frame needs about a hundred attempts to reach the lossy node. C nodes continue meanwhile, and keep it.
 func TestLaggardHoldsUpNobody(t *testing.T) {
 	t.Parallel()
-	for n := range 6 {
+	for n := range sample(6) {
 		loss := fault.Fault{Kind: fault.Loss, Node: 1 + n/3, Percent: 10, Direction: fault.Inbound}
 		s := mixedRing(uint64(2+n), 3, [][]int{{1, 2}, {2}, {1}}[n%3], faults.Pacemaker(), loss)
 		s.Duration = 6 * time.Minute
@@ -65,7 +65,7 @@ func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
 // The laggard lacks the messages of node 2, whose first probes to the others can all arrive by chance.
 func TestLossySenderWaivesNoReceipts(t *testing.T) {
 	t.Parallel()
-	for n := range 40 {
+	for n := range sample(40) {
 		loss := fault.Fault{Kind: fault.Loss, Node: 2, Percent: float64(14 + n/2), Direction: fault.Outbound}
 		s := mixedRing(uint64(n), 3+n%3, []int{1, 3}[:1+n%2], faults.DLM(), loss)
 		s.Writer, s.Duration = 2, 30*time.Second

@@ -71,7 +71,7 @@ func TestIntermittentNodeGivesUpQuorum(t *testing.T) {
 		// The consensus timeout splits the majority, because single JOINs have arrived.
 		295, 329, 519, 553, 587,
 	}
-	for n := range uint64(80) {
+	for n := range sample(uint64(80)) {
 		seeds = append(seeds, n+1)
 	}
 	for _, n := range seeds {

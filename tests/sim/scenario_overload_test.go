@@ -24,7 +24,7 @@ func TestOverloadEvictsNobody(t *testing.T) {
 	t.Parallel()
 	// The kind selects the size, transport and load. With seed 136, the accuser does not notice its own waits.
 	kinds := map[uint64]uint64{136: 12}
-	for seed := range uint64(24) {
+	for seed := range sample(uint64(24)) {
 		kinds[seed] = seed
 	}
 	for seed, kind := range kinds {

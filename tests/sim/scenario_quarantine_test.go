@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/srp"
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // onKnet is a cluster with the default timeouts and steady traffic.
@@ -100,6 +101,7 @@ func (c *Cluster) replacesMember(end func(*host)) bool {
 
 // The JOINs of a broken ring also start the consensus timeout of a quarantined C node, which then expires just as it is recalled.
 func TestRecallAtAnyMoment(t *testing.T) {
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	for i := range 60 {
 		scenario(t, onKnet(3, [][]int{nil, {2}, {3}}[i%3]...), func(c *Cluster) {
@@ -144,6 +146,7 @@ func TestLossyNodeGivesUpQuorumFirst(t *testing.T) {
 
 // A node returns just as consensus expires. It has heard only some of the others, and declares the rest failed.
 func TestReturningNodeEvictsNobody(t *testing.T) {
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	for _, transport := range []string{"knet", "udpu"} {
 		p := quiet(6)

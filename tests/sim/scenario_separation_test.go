@@ -21,7 +21,7 @@ func lossyPair(seed uint64) faults.Scenario {
 
 func TestOneOfTwoStalledNodesContinues(t *testing.T) {
 	t.Parallel()
-	for n := range uint64(12) {
+	for n := range sample(uint64(12)) {
 		device, tieBreaker, weighted := lossyPair(n), lossyPair(n), lossyPair(n)
 		device.Device, tieBreaker.TieBreaker, weighted.Votes = faults.FFSplit, true, []int{2, 1}
 		for _, s := range []faults.Scenario{device, tieBreaker, weighted} {
@@ -36,7 +36,7 @@ func TestOneOfTwoStalledNodesContinues(t *testing.T) {
 func TestMixedPairLosesNoMoreThanUpstream(t *testing.T) {
 	t.Parallel()
 	var ours, upstream totalHarm
-	for n := range uint64(120) {
+	for n := range sample(uint64(120)) {
 		s := lossyPair(n)
 		s.CNodes, s.Faults[0].Percent = []int{1 + int(n/2%2)}, float64(60+n%31)
 		if s.TieBreaker = n%3 != 0; !s.TieBreaker {

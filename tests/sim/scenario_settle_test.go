@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // Guards the service of a cluster in which not all nodes hear each other: rings must not fall apart without end. The nodes agree on
 // who is out, stay with that, and come together when the network is whole.
 func TestPartialNetworksSettle(t *testing.T) {
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	for _, shape := range []struct {
 		name string
@@ -104,6 +107,7 @@ func TestPauseInAPartialNetwork(t *testing.T) {
 // Guards the others when a node comes back that both sides of a missing path hear. It cannot be on both rings, and must not tear them apart
 // in turn until it knows that (simulation, seed 5003644 of partial networks).
 func TestRestartInAPartialNetwork(t *testing.T) {
+	harness.Require(t, harness.Long)
 	t.Parallel()
 	for away := time.Second; away < 3*time.Second; away += 250 * time.Millisecond {
 		t.Run(away.String(), func(t *testing.T) {

@@ -22,7 +22,7 @@ func slowLink(seed uint64, nodes, slow int, queue time.Duration) faults.Scenario
 
 func TestFailedMergesOverASlowLinkEnd(t *testing.T) {
 	t.Parallel()
-	for n := range 36 {
+	for n := range sample(36) {
 		nodes := []int{3, 5}[n%2]
 		s := slowLink(uint64(n), nodes, 1+n%3, []time.Duration{400, 800}[n/2%2]*time.Millisecond)
 		s.Transport = []string{"knet", "udpu", "udp"}[n/4%3]
@@ -35,7 +35,7 @@ func TestFailedMergesOverASlowLinkEnd(t *testing.T) {
 // On udpu, the slow node cannot probe the C node, which would adopt its list of failed nodes.
 func TestSlowNodeTakesNoCNodeWithIt(t *testing.T) {
 	t.Parallel()
-	for n := range 12 {
+	for n := range sample(12) {
 		s := slowLink(uint64(n), 5, 1+n%2, 800*time.Millisecond)
 		s.Transport, s.CNodes = "udpu", []int{3 + n%3}
 		if _, a := available(t, s); a.score.Resets.Pacemaker != clients.SetOf(s.Writer) || !a.score.Owners.Empty() {
@@ -47,7 +47,7 @@ func TestSlowNodeTakesNoCNodeWithIt(t *testing.T) {
 // Between its outages the link loses packets, so that only some of the nodes see an outage end.
 func TestFlappingLossyNodeYieldsFirst(t *testing.T) {
 	t.Parallel()
-	for n := range 60 {
+	for n := range sample(60) {
 		s := fiveMinutes(uint64(n), 3+n%3, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: float64(8 + n%13)})
 		down := s.FailureTimeout() * 3 / 4
 		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: time.Duration(70+n*4) * time.Millisecond},
@@ -89,7 +89,7 @@ func farLink(seed uint64, nodes, far int, delay time.Duration) faults.Scenario {
 // The eviction, or a late JOIN of the evicted node, meets the last rotation of a recovery. A C node cannot complete that without the token.
 func TestEvictionOverASlowLinkSparesCNodes(t *testing.T) {
 	t.Parallel()
-	for n := range 60 {
+	for n := range sample(60) {
 		s := farLink(uint64(n), 5, 4, time.Duration(550+10*n)*time.Millisecond)
 		s.Transport, s.CNodes = []string{"knet", "udpu"}[n%2], []int{[]int{1, 5}[n/2%2]}
 		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Resets.Among(clients.SetOf(s.Healthy()...)).Hosts().Empty() {
@@ -101,7 +101,7 @@ func TestEvictionOverASlowLinkSparesCNodes(t *testing.T) {
 // The node runs too briefly for any round trip, so it cannot be told of its eviction.
 func TestPausingNodeBehindASlowLinkWithdraws(t *testing.T) {
 	t.Parallel()
-	for n := range uint64(32) {
+	for n := range sample(uint64(32)) {
 		s := faults.DrawCompound(2394)
 		s.Seed, s.Duration = s.Seed+n, 20*time.Second
 		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Owners.Empty() {

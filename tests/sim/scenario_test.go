@@ -13,6 +13,7 @@ import (
 	"github.com/corosync-go/corosync/daemon/totem/wire"
 	"github.com/corosync-go/corosync/tests/history"
 	"github.com/corosync-go/corosync/tests/internal/faults"
+	"github.com/corosync-go/corosync/tests/internal/harness"
 )
 
 // quiet is a plan in which nothing happens by itself but the work of clients.
@@ -456,7 +457,10 @@ func TestWhatSynchronisationLeaves(t *testing.T) {
 }
 
 // Guards what seeds have found: the plans in testdata say what, in their first lines.
-func TestPlans(t *testing.T) { runPlans(t, "testdata/*.plan") }
+func TestPlans(t *testing.T) {
+	harness.Require(t, harness.System)
+	runPlans(t, "testdata/*.plan")
+}
 
 func runPlans(t *testing.T, pattern string) {
 	files, err := filepath.Glob(pattern)

@@ -14,7 +14,7 @@ import (
 // Node 2 has outages below the token timeout, throughout a stall that node 4 causes.
 func TestShortOutagesBesideASickNode(t *testing.T) {
 	t.Parallel()
-	for n := range uint64(24) {
+	for n := range sample(uint64(24)) {
 		sick := []fault.Fault{
 			{Kind: fault.Loss, Node: 4, Percent: 90, Direction: fault.Outbound},
 			{Kind: fault.Loss, Node: 4, Percent: 90, Direction: fault.Inbound},

@@ -49,8 +49,11 @@ func TestSim(t *testing.T) {
 
 // seedCount returns this tier's share of the seeds that the long tier runs.
 func seedCount(long uint64) uint64 {
-	return harness.Pick(harness.Long, harness.Pick(harness.System, long/20, long/3), long)
+	return harness.Pick(harness.Long, harness.Pick(harness.System, long/20, long/9), long)
 }
+
+// sample returns how many variants of a scenario this tier plays: a third, unless it is the long one.
+func sample[T int | uint64](all T) T { return harness.Pick(harness.Long, (all+2)/3, all) }
 
 func runSeeds(t *testing.T, first, seeds uint64, with string) {
 	t.Helper()

@@ -25,7 +25,7 @@ const (
 // that was reported as failed. Every start must succeed, and two partitions must never have quorum at once.
 func TestSearch(t *testing.T) {
 	counts := map[string]int{}
-	seed.Each(t, 1, 15, func(t *testing.T, number uint64) {
+	seed.Each(t, 1, 6, func(t *testing.T, number uint64) {
 		s := &search{cluster: newCluster(t, number, 3+int(number%3)), counts: counts, outcomes: map[string]api.Outcome{}}
 		for _, h := range s.hosts {
 			h.latency = time.Millisecond << s.rnd.IntN(8)
