@@ -16,7 +16,7 @@ import (
 func TestHeavyLossIsNoPartialPartition(t *testing.T) {
 	t.Parallel()
 	var ours, upstream int
-	for n := range sample(24) {
+	for n := range 24 {
 		s := fiveMinutes(uint64(n), 4+n%4, 200, fault.Fault{Kind: fault.Loss, Node: fault.AllNodes, Percent: float64(72 + n/2)})
 		s.Duration = 40 * time.Second
 		_, a := runScenario(s, Options{LogLevel: -1})

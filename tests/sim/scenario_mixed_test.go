@@ -65,7 +65,7 @@ func TestEvictionSparesHealthyNodesOfAMixedRing(t *testing.T) {
 // The laggard lacks the messages of node 2, whose first probes to the others can all arrive by chance.
 func TestLossySenderWaivesNoReceipts(t *testing.T) {
 	t.Parallel()
-	for n := range sample(40) {
+	for n := range 40 {
 		loss := fault.Fault{Kind: fault.Loss, Node: 2, Percent: float64(14 + n/2), Direction: fault.Outbound}
 		s := mixedRing(uint64(n), 3+n%3, []int{1, 3}[:1+n%2], faults.DLM(), loss)
 		s.Writer, s.Duration = 2, 30*time.Second

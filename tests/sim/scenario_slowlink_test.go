@@ -47,7 +47,7 @@ func TestSlowNodeTakesNoCNodeWithIt(t *testing.T) {
 // Between its outages the link loses packets, so that only some of the nodes see an outage end.
 func TestFlappingLossyNodeYieldsFirst(t *testing.T) {
 	t.Parallel()
-	for n := range sample(60) {
+	for n := range 60 {
 		s := fiveMinutes(uint64(n), 3+n%3, 3000, fault.Fault{Kind: fault.Loss, Node: 2, Percent: float64(8 + n%13)})
 		down := s.FailureTimeout() * 3 / 4
 		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: time.Duration(70+n*4) * time.Millisecond},
@@ -89,7 +89,7 @@ func farLink(seed uint64, nodes, far int, delay time.Duration) faults.Scenario {
 // The eviction, or a late JOIN of the evicted node, meets the last rotation of a recovery. A C node cannot complete that without the token.
 func TestEvictionOverASlowLinkSparesCNodes(t *testing.T) {
 	t.Parallel()
-	for n := range sample(60) {
+	for n := range 60 {
 		s := farLink(uint64(n), 5, 4, time.Duration(550+10*n)*time.Millisecond)
 		s.Transport, s.CNodes = []string{"knet", "udpu"}[n%2], []int{[]int{1, 5}[n/2%2]}
 		if _, a := runScenario(s, Options{LogLevel: -1}); !a.score.Resets.Among(clients.SetOf(s.Healthy()...)).Hosts().Empty() {
