@@ -248,6 +248,7 @@ func TestSilent(t *testing.T) {
 		if err := unix.Kill(g, unix.SIGSTOP); err != nil {
 			t.Fatal(err)
 		}
+		await.Eventually(t, 10*time.Second, await.Stopped(g))
 		r.kill()
 		if err := lockFile(r.lock); err != nil {
 			t.Fatal(err)

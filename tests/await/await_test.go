@@ -1,6 +1,8 @@
 package await
 
 import (
+	"os/exec"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,4 +27,22 @@ func TestPollChecksAgainAfterAPause(t *testing.T) {
 			return calls == 2
 		}))
 	})
+}
+
+func TestStopped(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), "sleep", "3600")
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	stopped := Stopped(cmd.Process.Pid)
+	if stopped() == nil {
+		t.Error("a sleeping process counts as stopped")
+	}
+	_ = cmd.Process.Signal(syscall.SIGSTOP)
+	Eventually(t, time.Minute, stopped)
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+	if err := stopped(); err != nil {
+		t.Errorf("after its exit: %v", err)
+	}
 }

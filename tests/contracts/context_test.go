@@ -39,7 +39,7 @@ func TestContexts(t *testing.T) {
 		name           string
 		inject, repair func()
 	}{
-		{"hung services", c.signalServices("STOP"), c.signalServices("CONT")},
+		{"hung services", c.stopServices, c.continueServices},
 		{"no quorum", c.isolate, c.heal},
 		{"hung daemon", c.Node(1).Pause, c.Node(1).Resume},
 	} {

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -48,13 +49,14 @@ func role() string { return os.Getenv(roleEnv) }
 // cluster is the outer half of a test.
 type cluster struct {
 	*netns.Cluster
-	t       *testing.T
-	cfgtool string
+	t        *testing.T
+	cfgtool  string
+	services []string
 }
 
 func newCluster(t *testing.T, nodes int, services ...string) cluster {
 	t.Parallel()
-	c := cluster{t: t, cfgtool: netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
+	c := cluster{t: t, services: services, cfgtool: netns.BuildGo(t, "libcorosync-go/cmd/corosync-cfgtool")}
 	c.Cluster = netns.New(t, netns.Options{Nodes: nodes, Daemon: netns.GoDaemon(t)})
 	c.Start()
 	c.WaitRing(timeout)
@@ -66,15 +68,21 @@ func newCluster(t *testing.T, nodes int, services ...string) cluster {
 	return c
 }
 
-// signalServices returns a function that sends a signal to the service processes of node 1.
-func (c cluster) signalServices(signal string) func() {
-	command := "kill -" + signal
-	for line := range strings.Lines(c.Node(1).Exec(c.cfgtool, "--components")) {
-		if f := strings.Fields(line); len(f) > 3 && strings.HasPrefix(f[0], "openais_") {
-			command += " " + f[3]
-		}
+// stopServices pauses the service processes of node 1, and continueServices resumes them.
+func (c cluster) stopServices() {
+	await.Eventually(c.t, timeout, await.Stopped(c.signalServices(syscall.SIGSTOP)...))
+}
+
+func (c cluster) continueServices() { c.signalServices(syscall.SIGCONT) }
+
+func (c cluster) signalServices(signal syscall.Signal) (pids []int) {
+	for _, name := range c.services {
+		pids = append(pids, c.Node(1).ServicePIDs("openais_"+name)...)
 	}
-	return func() { c.Node(1).Exec("sh", "-c", command) }
+	for _, pid := range pids {
+		check(c.t, syscall.Kill(pid, signal))
+	}
+	return pids
 }
 
 // isolate cuts node 1 off.

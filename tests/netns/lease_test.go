@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/internal/harness"
 	"github.com/corosync-go/corosync/tests/release"
 )
@@ -318,6 +319,7 @@ func TestLockCallsReturnWhileTheServiceHangs(t *testing.T) {
 	p, services := l.spawn(name, 1, name), l.pids(lockService, amfService)
 	l.await(name, 1, "owns")
 	l.signal("STOP", services...)
+	await.Eventually(t, time.Minute, await.Stopped(slices.Concat(l.Node(1).ServicePIDs(lockService), l.Node(1).ServicePIDs(amfService))...))
 	p.Signal(unix.SIGUSR1)
 	l.await(name, 1, "returned")
 	l.signal("CONT", services...)

@@ -3,13 +3,10 @@
 package netns
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -19,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/corosync-go/corosync/daemon/lab"
+	"github.com/corosync-go/corosync/tests/await"
 )
 
 // Proc is a process inside a node, started by [Node.Spawn] or [Node.Start].
@@ -122,25 +120,16 @@ func (p *Proc) Signal(s syscall.Signal) {
 }
 
 // Stop stops the program's execution until Continue.
-// It waits for all threads, which keep running until the one that received the signal is scheduled.
+// It waits for all threads.
 func (p *Proc) Stop() {
 	p.Signal(unix.SIGSTOP)
-	for end := time.Now().Add(stopTimeout); p.pid > 0 && p.Running() && hasActiveThread(p.PID()) && time.Now().Before(end); {
-		time.Sleep(time.Millisecond)
+	if p.pid > 0 && p.Running() {
+		_ = await.Poll(stopTimeout, await.Stopped(p.PID()))
 	}
 }
 
 // stopTimeout bounds the wait for a thread that cannot be interrupted, such as one that is blocked on a frozen disk.
 const stopTimeout = 2 * time.Second
-
-func hasActiveThread(pid int) bool {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid)) // the pattern is valid
-	return slices.ContainsFunc(threads, func(path string) bool {
-		stat, _ := os.ReadFile(path) // the thread may have exited
-		_, state, found := bytes.CutLast(stat, []byte(") "))
-		return found && !bytes.ContainsAny(state[:1], "TtZX")
-	})
-}
 
 // Continue ends Stop.
 func (p *Proc) Continue() { p.resume() }

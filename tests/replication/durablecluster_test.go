@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/corosync-go/corosync/tests/await"
 	"github.com/corosync-go/corosync/tests/netns"
 )
 
@@ -153,5 +154,8 @@ func (d *durableCluster) configure(text string, ids ...int) {
 func signalAll(pids []int, signal unix.Signal) {
 	for _, pid := range pids {
 		_ = unix.Kill(pid, signal) // it may have exited
+	}
+	if signal == unix.SIGSTOP {
+		_ = await.Poll(2*time.Second, await.Stopped(pids...)) // a thread on a frozen disk never stops
 	}
 }
