@@ -136,3 +136,58 @@ func TestMovedVoteIsNeverShared(t *testing.T) {
 		t.Error("the scenarios do not need the wait")
 	}
 }
+
+// voteGap takes the server from node 1, which continues alone, for a while. Node 2 either is down, or has the vote meanwhile and
+// is the last to learn that its connection has ended. The run starts when node 1 has the vote again.
+func voteGap(t *testing.T, p Plan, gap time.Duration, down bool) clients.Run {
+	t.Helper()
+	c := New(p.Seed, p, Options{LogLevel: -1})
+	c.Start()
+	if !c.runUntil(c.bound(), c.formed) {
+		t.Fatal("the cluster does not form")
+	}
+	server, traffic := c.startQnetd(faults.FFSplit), c.startTraffic(faults.Steady(200))
+	c.run(2 * time.Second)
+	c.startLasting([]fault.Fault{{Kind: fault.Partition, Groups: [][]int{{1}, {2}}}})
+	first, second := server.devices[0], server.devices[1]
+	if down {
+		second.noticesAt = c.world.Now()
+	}
+	c.run(20 * time.Second)
+	first.noticesAt = c.world.Now()
+	c.run(gap)
+	if first.noticesAt = 0; !down {
+		second.noticesAt, second.hangs = c.world.Now().Add(2*qdeviceHeartbeat), true
+	}
+	run := clients.Run{From: c.elapsed()}
+	c.run(clients.ProxmoxTimeout)
+	run.To, run.Traces = c.elapsed(), []clients.Trace{traffic[0].trace, traffic[1].trace}
+	return run
+}
+
+// Even the last holder must wait when the vote returns, although that can outlast a watchdog. Its device reports the same whether
+// the other node is down or still has quorum.
+func TestReturningVoteIsNeverShared(t *testing.T) {
+	t.Parallel()
+	last := func(run clients.Run, id int, kind clients.Kind) (after time.Duration) {
+		for _, e := range run.Traces[id-1] {
+			if e.Kind == kind {
+				after = e.At - run.From
+			}
+		}
+		return after
+	}
+	for _, gap := range []time.Duration{35 * time.Second, 55 * time.Second} {
+		p := scenarioPlan(faults.Scenario{Seed: 1, Nodes: 2, Transport: "knet", Token: 3 * time.Second, Device: faults.FFSplit})
+		alone, split, upstream := voteGap(t, p, gap, true), voteGap(t, p, gap, false), voteGap(t, p.twin(), gap, false)
+		regained, kept := last(split, 1, clients.Quorate), last(split, 2, clients.Inquorate)
+		shared := last(upstream, 2, clients.Inquorate) - last(upstream, 1, clients.Quorate)
+		t.Logf("gap of %v: node 2 keeps quorum for %v, and node 1 waits for %v; upstream's rules share it for %v", gap, kept, regained, shared)
+		if kept <= qdeviceHeartbeat || regained < kept || shared <= 0 {
+			t.Errorf("gap of %v: want a wait that is needed, and long enough", gap)
+		}
+		if wait := last(alone, 1, clients.Quorate); (wait - regained).Abs() > 100*time.Millisecond {
+			t.Errorf("gap of %v: node 1 waits for %v while node 2 is down", gap, wait)
+		}
+	}
+}
