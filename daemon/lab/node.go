@@ -78,7 +78,7 @@ func (n *Node) TryTimeout(d time.Duration, input string, argv ...string) (string
 	cmd.Env = nodeEnv()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return unix.Kill(-cmd.Process.Pid, unix.SIGKILL) }
-	cmd.WaitDelay = time.Second
+	cmd.WaitDelay = 10 * time.Second // on a busy host, a concurrent fork of this process can hold the pipe for seconds
 	if input != "" {
 		cmd.Stdin = strings.NewReader(input)
 	}
