@@ -252,7 +252,7 @@ func (j *joiner) giveUp(ctx context.Context, cause error) error {
 		return fail(api.Uncertain, "%v\nthis node keeps running, but may lack its vote; repeat the join with a new invitation", cause)
 	}
 	if j.certified && !j.entry.Refresh {
-		_ = qdevice.Forget(ctx) // a certificate that remains is replaced by the next join
+		_ = qdevice.Uninstall(ctx) // a certificate that remains is replaced by the next join
 	}
 	j.undo()
 	if errors.Is(cause, errPeerLost) { // the end of the connection also stops an inviter that is waiting for its turn

@@ -56,7 +56,7 @@ func (j *joiner) installCertificate(ctx context.Context, grant message) error {
 	if grant.Certificate == nil || qdevice.CheckNode() != nil {
 		return nil
 	}
-	if err := qdevice.Install(ctx, grant.Certificate, witnessOf(grant.State.Text).Managed); err != nil {
+	if err := qdevice.Install(ctx, grant.Certificate, witnessOf(grant.State.Text).Managed, &j.backup); err != nil {
 		return fmt.Errorf("install the certificate for the witness: %w", err)
 	}
 	j.certified = true

@@ -219,6 +219,9 @@ func (s *session) removeWitness(ctx context.Context, _ []string) error {
 	s.report.Revision = a.Revision
 	s.say("Removed the witness %s.", w.Host)
 	s.adviseOnQuorum(a.text)
+	if !w.Managed && w.usesTLS(state.Text) {
+		s.note("The nodes keep its certificate and key as %s.before.N.", api.CertificateDir)
+	}
 	s.note("%s", retirementAdvice(cmp.Or(w.Host, "its host")))
 	return nil
 }

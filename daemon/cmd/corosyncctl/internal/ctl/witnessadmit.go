@@ -223,6 +223,10 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 	if old.ID == w.ID {
 		w.Site = cmp.Or(w.Site, old.Site)
 	}
+	replaces := old.Managed && old.Host != w.Host && old.ID != w.ID
+	if replaces { // a command that is repeated after an interruption no longer knows of it
+		s.note("Stop the witness %s once this one has replaced it.", old.Host)
+	}
 	s.note("Installing the certificate on all nodes.")
 	last, cause := s.placeWitness(ctx, w, certificate)
 	if cause == nil && hasDevice(last.text) {
@@ -231,7 +235,7 @@ func (s *session) switchWitness(ctx context.Context, w witness, certificate *api
 		cause = qdevice.AwaitConnection(ctx, w.address())
 	}
 	if cause == nil {
-		if old.Managed && old.Host != w.Host && old.ID != w.ID {
+		if replaces {
 			s.note("This replaces the witness %s. %s", old.Host, retirementAdvice(old.Host))
 		}
 		return nil

@@ -54,6 +54,9 @@ func (s *session) joinAsWitness(ctx context.Context, token invite.Token) error {
 	case errors.Is(err, errAlreadyWitness):
 		c.abort(err)
 		return s.unchanged("this host is already the witness of the cluster. The invitation remains open.")
+	case err != nil && !c.aborted && ctx.Err() != nil:
+		err = errors.New("interrupted; the same command can be repeated until the invitation expires")
+		c.abort(err)
 	case err != nil && !c.aborted:
 		c.abort(err)
 	}

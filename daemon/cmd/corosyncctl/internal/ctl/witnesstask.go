@@ -58,7 +58,7 @@ func performTask(ctx context.Context, t *api.WitnessTask) (expires time.Time, er
 			return expires, errWitnessChanged
 		}
 		if err = qdevice.Stop(ctx); err == nil {
-			err = qdevice.Install(ctx, t.Certificate, true)
+			err = qdevice.Install(ctx, t.Certificate, true, new(nodestate.Backup))
 		}
 	case api.WitnessForget:
 		if w.Voting || w.Managed {

@@ -91,6 +91,8 @@ const voteTimeout = 30 * time.Second
 
 // awaitVotes waits until all members have the vote of the witness.
 func (s *session) awaitVotes(ctx context.Context) error {
+	// A corosync-qdevice that is about to be restarted still reports its old vote. Any error shows as a missing one.
+	_ = s.onMembers(ctx, api.WitnessTask{Action: api.WitnessFollow})
 	lacking := "this node"
 	err := s.awaitState(ctx, voteTimeout, context.DeadlineExceeded, func(state *api.State) bool {
 		if nodes, _, err := deviceStates(ctx, state); err == nil {

@@ -168,8 +168,9 @@ func Inspect(ctx context.Context) (Installed, error) {
 	return in, nil
 }
 
-// Install replaces the certificate of this node. managed lets the daemon delete it along with the witness.
-func Install(ctx context.Context, c *api.Certificate, managed bool) error {
+// Install replaces the certificate of this node. managed lets the daemon delete it along with the witness. backup gets the database
+// of another tool.
+func Install(ctx context.Context, c *api.Certificate, managed bool, backup *nodestate.Backup) error {
 	next := nodeDatabase + ".new"
 	defer func() { _ = os.RemoveAll(string(next)) }()
 	if err := errors.Join(os.RemoveAll(string(next)), next.create(ctx)); err != nil {
@@ -181,7 +182,7 @@ func Install(ctx context.Context, c *api.Certificate, managed bool) error {
 		err = nodestate.WriteFile(next.path(filepath.Base(api.WitnessMark)), nil, 0o600)
 	}
 	if err == nil {
-		err = discard()
+		err = discard(backup)
 	}
 	if err == nil {
 		err = os.Rename(string(next), string(nodeDatabase))
@@ -193,9 +194,9 @@ func Install(ctx context.Context, c *api.Certificate, managed bool) error {
 }
 
 // discard deletes a database of corosyncctl, and sets any other aside.
-func discard() error {
+func discard(backup *nodestate.Backup) error {
 	if nodestate.Exists(api.WitnessMark) || !nodeDatabase.exists() {
 		return os.RemoveAll(string(nodeDatabase))
 	}
-	return new(nodestate.Backup).Move(string(nodeDatabase))
+	return backup.Move(string(nodeDatabase))
 }

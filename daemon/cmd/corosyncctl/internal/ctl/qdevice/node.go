@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"os/exec"
 	"regexp"
 	"strings"
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/cmd/corosyncctl/internal/ctl/host"
+	"github.com/corosync-go/corosync/daemon/internal/conf/nodestate"
 	"github.com/corosync-go/corosync/libcorosync-go/conn"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
 	"github.com/corosync-go/corosync/libcorosync-go/votequorum"
@@ -133,5 +135,13 @@ func Forget(ctx context.Context) error {
 	if err := Stop(ctx); err != nil {
 		return err
 	}
-	return discard()
+	return discard(new(nodestate.Backup))
+}
+
+// Uninstall stops corosync-qdevice, and deletes what Install has written.
+func Uninstall(ctx context.Context) error {
+	if err := Stop(ctx); err != nil {
+		return err
+	}
+	return os.RemoveAll(string(nodeDatabase))
 }
