@@ -34,9 +34,11 @@ func TestPacemakerOverRelays(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
+			// Load can change the token's route, and a broken path beside that route evicts nobody.
+			shortcuts := map[string]string{"auto": "on", "off": "off"}[row.relay]
 			p := pacemaker{netns.New(t, netns.Options{Nodes: 4, TokenMS: -1, Transport: netns.Knet, Daemon: netns.GoDaemon(t), Totem: []netns.KV{
 				{Key: "crypto_cipher", Value: "aes256"}, {Key: "crypto_hash", Value: "sha256"}, {Key: "key", Value: strings.Repeat("k", 128)},
-				{Key: "knet_relay", Value: row.relay},
+				{Key: "knet_relay", Value: row.relay}, {Key: "token_shortcuts", Value: shortcuts},
 			}}), t, ""}
 			ring := p.UpAndFormed(pacemakerTimeout)
 			for id := 1; id <= 4; id++ {

@@ -100,3 +100,15 @@ func TestBrokenPathToACNodeEvictsOneNode(t *testing.T) {
 		}
 	}
 }
+
+// The token does not use the path between nodes 1 and 3, and the others retransmit what it drops.
+func TestBrokenPathBesideTheTokenEvictsNobody(t *testing.T) {
+	t.Parallel()
+	for _, upstream := range [][]int{nil, {1, 2, 3, 4}} {
+		s := fiveMinutes(1, 4, 200, fault.Fault{Kind: fault.Cut, Node: 1, Peer: 3})
+		s.Transport, s.Duration, s.CNodes = "udpu", time.Minute, upstream
+		if _, a := runScenario(s, Options{LogLevel: -1}); a.score.Resets.Hosts().Len() != 0 {
+			t.Errorf("C nodes %v: %v", upstream, a.score)
+		}
+	}
+}
