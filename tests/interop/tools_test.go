@@ -501,6 +501,7 @@ func TestToolsQdevice(t *testing.T) {
 	c := newComparison(t, netns.Options{
 		Nodes:      2,
 		QuorumText: qdeviceConf,
+		TokenMS:    10000, // a new ring would block the tools for the device's sync_timeout
 	})
 	c.Start()
 	c.WaitRing(formTimeout)

@@ -123,8 +123,11 @@ int main(int argc, char **argv)
 	alarm(60);
 	do {
 		for (lib = 0; lib < LIBRARIES; lib++)
-			if (tries[lib]() && ++done[lib] == 100)
-				left--;
+			if (done[lib] < 100 && tries[lib]()) {
+				alarm(60); /* detects a hang, not a busy host */
+				if (++done[lib] == 100)
+					left--;
+			}
 	} while (until && left > 0);
 	for (lib = 0; lib < LIBRARIES; lib++)
 		for (call = 0; call < CALLS && names[lib][call] != NULL; call++) {
