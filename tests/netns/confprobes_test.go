@@ -99,7 +99,9 @@ func confTimerProbes() []confProbe {
 			see: func(l *confLab) string { return confMillis(l.joinGaps()[3]) }},
 		{key: "totem.send_join", on: two, value: "300", means: confMeans{"300": "delayed"}, timed: true, long: true,
 			see: func(l *confLab) string { return confChoose(l.joinGaps()[6] > 100*time.Millisecond, "delayed", "0") }},
-		{key: "totem.seqno_unchanged_const", on: two, value: "60", within: 2, timed: true, long: true, see: (*confLab).rotationsUntilIdle},
+		// Without the key, the token rests as soon as all members have the message.
+		{key: "totem.seqno_unchanged_const", on: two, value: "60", means: confMeans{"30": "1"}, within: 2, timed: true, long: true,
+			see: (*confLab).rotationsUntilIdle},
 	}
 }
 

@@ -27,8 +27,7 @@ func TestKnetFaults(t *testing.T) {
 		rings = []string{"ccc", "ccg", "cgc", "gcc", "cgg", "gcg", "ggc", "ggg"}
 	}
 	for _, ring := range rings {
-		t.Run(ring, func(t *testing.T) {
-			t.Parallel()
+		t.Run(ring, func(t *testing.T) { // one at a time: with their priority, several would starve all other tests
 			knetFaults(t, ringOf(t, ring))
 		})
 	}
