@@ -245,3 +245,14 @@ func TestStallEvictsNoNeededNode(t *testing.T) {
 		t.Error(a.score)
 	}
 }
+
+// Each outage is below the token timeout, but ends the recovery of a merge. The node gives up quorum, and then keeps trying to return.
+func TestNodeThatHasLeftStopsStalling(t *testing.T) {
+	t.Parallel()
+	for n := range sample(uint64(12)) {
+		s := fiveMinutes(n, 3, 100_000, fault.Fault{Kind: fault.Flap, Node: 2, Down: 750 * time.Millisecond, Period: 3 * time.Second})
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: 300 * time.Millisecond})
+		s.Transport, s.Token, s.Duration, s.Writer, s.Traffic.Interval = "udpu", time.Second, 80*time.Second, 2, time.Second
+		available(t, s)
+	}
+}

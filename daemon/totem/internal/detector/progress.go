@@ -294,7 +294,11 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		since := max(p.since, p.accusedAt, path.excusedAt, path.inconclusiveAt)
+		since := max(p.since, p.accusedAt)
+		// The excuses spare a member its eviction. One that has left gets the time of one more eviction to return.
+		if path.leftAt <= d.quarantine.since || stall < 2*d.cfg.detection() {
+			since = max(since, path.excusedAt, path.inconclusiveAt)
+		}
 		r.blame(now, since)
 		overdue := path.failsAfter(&d.Monitor, now, since.Add(d.cfg.detection()))
 		if !overdue && !path.failsAfter(&d.Monitor, now, max(p.at, since).Add(d.cfg.Token)) {
@@ -383,6 +387,13 @@ func (d *Detector) Responded(now clock.Instant, from totem.NodeID, id uint8, ful
 		if p.update(&d.Monitor); timely {
 			p.repliedAt = now
 		}
+	}
+}
+
+// OnLaterRing takes a member that has installed a ring without this node.
+func (d *Detector) OnLaterRing(now clock.Instant, id totem.NodeID) {
+	if p := d.progress.paths.find(id); p != nil {
+		p.leftAt = now
 	}
 }
 
