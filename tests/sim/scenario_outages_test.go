@@ -246,13 +246,29 @@ func TestStallEvictsNoNeededNode(t *testing.T) {
 	}
 }
 
-// Each outage is below the token timeout, but ends the recovery of a merge. The node gives up quorum, and then keeps trying to return.
-func TestNodeThatHasLeftStopsStalling(t *testing.T) {
+// Each outage is below the token timeout, but the node is so distant that the ring cannot recover before the next one.
+func TestDistantFlappingNodeStopsStalling(t *testing.T) {
 	t.Parallel()
-	for n := range sample(uint64(12)) {
-		s := fiveMinutes(n, 3, 100_000, fault.Fault{Kind: fault.Flap, Node: 2, Down: 750 * time.Millisecond, Period: 3 * time.Second})
-		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: 300 * time.Millisecond})
-		s.Transport, s.Token, s.Duration, s.Writer, s.Traffic.Interval = "udpu", time.Second, 80*time.Second, 2, time.Second
+	cases := []struct {
+		nodes, size            int
+		transport              string
+		token, delay, down, up int // in ms
+	}{
+		{3, 100_000, "udpu", 1000, 300, 750, 2250},
+		{3, 100_000, "udpu", 1000, 300, 1237, 4000},
+		{3, 200, "knet", 1000, 300, 1237, 2250},
+		{3, 200, "udpu", 1000, 300, 1237, 1100},
+		{3, 200, "udpu", 3000, 450, 2737, 4000},
+		{3, 100_000, "udpu", 3000, 300, 2737, 4000},
+		{5, 200, "knet", 1000, 300, 2212, 2250},
+		{5, 100_000, "knet", 1000, 450, 1327, 4000},
+		{5, 100_000, "knet", 3000, 450, 3712, 2250},
+	}
+	millis := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
+	for n, c := range cases[:sample(len(cases))] {
+		s := fiveMinutes(uint64(n), c.nodes, c.size, fault.Fault{Kind: fault.Flap, Node: 2, Down: millis(c.down), Period: millis(c.down + c.up)})
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: millis(c.delay)})
+		s.Transport, s.Token, s.Duration, s.Writer, s.Traffic.Interval = c.transport, millis(c.token), 75*time.Second, 2, time.Second
 		available(t, s)
 	}
 }

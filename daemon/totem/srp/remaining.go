@@ -172,7 +172,6 @@ func (m *Machine) heardOn(ring totem.RingID, from totem.NodeID) {
 		// A restarted daemon brings its votes to the next ring.
 		if !restarted(from, ring, m.recovery.oldRing) || m.forecast.without.has(from) {
 			m.forecast.heardOn(ring, from)
-			m.detector.OnLaterRing(m.now, from)
 		}
 		m.withdrawn(from)
 	}

@@ -40,8 +40,6 @@ type path struct {
 	unheard []totem.NodeID
 	// heardAt is its last membership frame or heartbeat.
 	heardAt clock.Instant
-	// leftAt is when it was last seen in a later ring than this node's.
-	leftAt clock.Instant
 	// separatedAt is 0 unless merges with it are refused; see separation.go.
 	separatedAt clock.Instant
 }

@@ -295,8 +295,8 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
 		since := max(p.since, p.accusedAt)
-		// The excuses spare a member its eviction. One that has left gets the time of one more eviction to return.
-		if path.leftAt <= d.quarantine.since || stall < 2*d.cfg.detection() {
+		// If nothing is delivered for this long beside one poor node, it responds too briefly for the ring to recover.
+		if now.Sub(max(p.at, p.since)) < 2*d.cfg.detection() || len(p.paths.poor) > 1 || !d.allReply(candidates) {
 			since = max(since, path.excusedAt, path.inconclusiveAt)
 		}
 		r.blame(now, since)
@@ -387,13 +387,6 @@ func (d *Detector) Responded(now clock.Instant, from totem.NodeID, id uint8, ful
 		if p.update(&d.Monitor); timely {
 			p.repliedAt = now
 		}
-	}
-}
-
-// OnLaterRing takes a member that has installed a ring without this node.
-func (d *Detector) OnLaterRing(now clock.Instant, id totem.NodeID) {
-	if p := d.progress.paths.find(id); p != nil {
-		p.leftAt = now
 	}
 }
 
