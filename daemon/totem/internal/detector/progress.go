@@ -294,11 +294,7 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 			continue
 		}
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
-		since := max(p.since, p.accusedAt)
-		// If nothing is delivered for this long beside one poor node, it responds too briefly for the ring to recover.
-		if now.Sub(max(p.at, p.since)) < 2*d.cfg.detection() || len(p.paths.poor) > 1 || !d.allReply(candidates) {
-			since = max(since, path.excusedAt, path.inconclusiveAt)
-		}
+		since := max(p.since, p.accusedAt, path.excusedAt, path.inconclusiveAt)
 		r.blame(now, since)
 		overdue := path.failsAfter(&d.Monitor, now, since.Add(d.cfg.detection()))
 		if !overdue && !path.failsAfter(&d.Monitor, now, max(p.at, since).Add(d.cfg.Token)) {
