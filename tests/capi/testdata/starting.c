@@ -123,9 +123,9 @@ int main(int argc, char **argv)
 	alarm(60);
 	do {
 		for (lib = 0; lib < LIBRARIES; lib++)
-			if (done[lib] < 100 && tries[lib]()) {
+			if (tries[lib]() && ++done[lib] <= 100) {
 				alarm(60); /* detects a hang, not a busy host */
-				if (++done[lib] == 100)
+				if (done[lib] == 100)
 					left--;
 			}
 	} while (until && left > 0);
