@@ -112,6 +112,8 @@ var failureMutants = []codeMutant{
 		{"	d.terms.members = next\n", "	if !MUTANT {\n		d.terms.members = next\n	}\n"}}},
 	{name: "no quarantine", file: "totem/internal/detector/probation.go", by: "TestFlappingNode", edits: []edit{
 		{"	if r.until != 0 || !d.dispensable(", "	if MUTANT || r.until != 0 || !d.dispensable("}}},
+	{name: "a flapping node is excused for ever", file: "totem/internal/detector/progress.go", by: "TestDistantFlappingNodeStopsStalling", edits: []edit{
+		{"		if d.neverRecovers(", "		if !MUTANT && d.neverRecovers("}}},
 	{name: "a quarantine costs quorum", file: "totem/internal/detector/probation.go", by: "TestQuarantine", edits: []edit{
 		{"	if len(excluded) == 0 ||", "	if MUTANT || len(excluded) == 0 ||"}}},
 	{name: "a returning node is believed", file: fileGather, by: "TestReturningNodeEvictsNobody", edits: []edit{

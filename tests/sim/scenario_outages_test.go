@@ -245,3 +245,30 @@ func TestStallEvictsNoNeededNode(t *testing.T) {
 		t.Error(a.score)
 	}
 }
+
+// Each outage is below the token timeout, but the node is so distant that the ring cannot recover before the next one.
+func TestDistantFlappingNodeStopsStalling(t *testing.T) {
+	t.Parallel()
+	cases := []struct {
+		nodes, size            int
+		transport              string
+		token, delay, down, up int // in ms
+	}{
+		{3, 100_000, "udpu", 1000, 300, 750, 2250},
+		{3, 100_000, "udpu", 1000, 300, 1237, 4000},
+		{3, 200, "knet", 1000, 300, 1237, 2250},
+		{3, 200, "udpu", 1000, 300, 1237, 1100},
+		{3, 200, "udpu", 3000, 450, 2737, 4000},
+		{3, 100_000, "udpu", 3000, 300, 2737, 4000},
+		{5, 200, "knet", 1000, 300, 2212, 2250},
+		{5, 100_000, "knet", 1000, 450, 1327, 4000},
+		{5, 100_000, "knet", 3000, 450, 3712, 2250},
+	}
+	millis := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
+	for n, c := range cases[:sample(len(cases))] {
+		s := fiveMinutes(uint64(n), c.nodes, c.size, fault.Fault{Kind: fault.Flap, Node: 2, Down: millis(c.down), Period: millis(c.down + c.up)})
+		s.Faults = append(s.Faults, fault.Fault{Kind: fault.Delay, Node: 2, Delay: millis(c.delay)})
+		s.Transport, s.Token, s.Duration, s.Writer, s.Traffic.Interval = c.transport, millis(c.token), 75*time.Second, 2, time.Second
+		available(t, s)
+	}
+}

@@ -296,6 +296,10 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		r, path := d.quarantine.record(now, id), p.paths.find(id)
 		since := max(p.since, p.accusedAt, path.excusedAt, path.inconclusiveAt)
 		r.blame(now, since)
+		if d.neverRecovers(now, id, candidates) {
+			r.countFailure(&d.cfg, now, since)
+			d.impose(now, r, candidates)
+		}
 		overdue := path.failsAfter(&d.Monitor, now, since.Add(d.cfg.detection()))
 		if !overdue && !path.failsAfter(&d.Monitor, now, max(p.at, since).Add(d.cfg.Token)) {
 			continue
@@ -313,6 +317,14 @@ func (d *Detector) blame(now, tokenAt clock.Instant, candidates []totem.NodeID) 
 		}
 	}
 	return failed
+}
+
+// neverRecovers reports whether the only poor node keeps being excused, although it responds too briefly for the ring to recover.
+// Its own clock does not run then, so it cannot be declared failed. It must be told to withdraw, while it responds.
+func (d *Detector) neverRecovers(now clock.Instant, id totem.NodeID, candidates []totem.NodeID) bool {
+	p := &d.progress
+	since := max(p.at, p.since, p.accusedAt)
+	return now.Sub(since) >= d.cfg.detections(2) && len(p.paths.poor) == 1 && d.allReply(candidates) && d.Responds(id)
 }
 
 // hasYielded reports whether a culprit whose time is up has given up quorum. One that has stopped replying has done so by
