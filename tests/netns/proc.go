@@ -28,6 +28,8 @@ type Proc struct {
 	cmd  *exec.Cmd // nsenter; the program is its only child
 	pid  int       // of the program, as the hub sees it
 	done chan struct{}
+	// first has a pidfd of the program. After a live upgrade, pid can belong to a process of another test.
+	first *os.Process
 
 	pidFile   string             // of a daemon that can be replaced, as the hub sees it
 	searching atomic.Bool        // one daemon has exited, and the next has not locked pidFile yet
@@ -65,6 +67,9 @@ func (n *Node) spawn(name, log string, stdin *os.File, env []string, argv ...str
 			}
 			time.Sleep(time.Millisecond)
 		}
+	}
+	if p.pid > 0 {
+		p.first, _ = os.FindProcess(p.pid) // it cannot fail on Linux
 	}
 	go func() {
 		_ = cmd.Wait() // the state tells all
@@ -139,7 +144,7 @@ func (p *Proc) Continue() { p.resume() }
 func (p *Proc) resume() {
 	p.Signal(unix.SIGCONT)
 	if p.Running() {
-		_ = unix.Kill(p.cmd.Process.Pid, unix.SIGCONT)
+		_ = p.cmd.Process.Signal(unix.SIGCONT)
 	}
 }
 
@@ -164,7 +169,7 @@ func (p *Proc) kill() {
 	}
 	if p.pid > 0 {
 		p.Signal(unix.SIGKILL)
-		_ = unix.Kill(p.pid, unix.SIGKILL)
+		_ = p.first.Kill()
 	}
 	p.resume()
 	select {
