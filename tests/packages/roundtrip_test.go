@@ -23,8 +23,8 @@ type transaction struct {
 }
 
 // Three nodes under Pacemaker and load go from each release to the working tree and back. With -v, the test
-// reports the pauses; they are meaningful only on an idle machine. It does not run in parallel, because three busy daemons
-// at real-time priority starve the other tests.
+// reports the pauses; they are meaningful only on an idle machine. It does not run in parallel, because its daemons have
+// real-time priority.
 func TestReleaseRoundTrip(t *testing.T) {
 	harness.Require(t, harness.Long)
 	for _, commit := range release.LiveUpgradable() {
@@ -105,8 +105,11 @@ func releaseCluster(t *testing.T, commit string) []*system {
 		offer(n)
 		nodes[i] = n
 	}
+	// A release rotates the token 30 times after each message. Three such daemons at real-time priority leave two CPUs no time
+	// for anything else.
+	conf := strings.Replace(configuration(len(nodes)), "totem {\n", "totem {\nseqno_unchanged_const: 2\n", 1)
 	for _, n := range nodes {
-		cluster(n, configuration(len(nodes)))
+		cluster(n, conf)
 	}
 	nodes[0].await("three nodes in Pacemaker", 2*time.Minute, func() bool {
 		out, _ := nodes[0].try("crm_mon -1")
