@@ -37,8 +37,9 @@ test-minimal: ## make demo and make test in a Debian with only Go, gcc and make,
 	tests/peers/minimal-root.sh user make -s demo test DEMOFLAGS=-cluster
 	tests/peers/minimal-root.sh root make -s demo test DEMOFLAGS=-cluster
 
+# One package at a time: the long cases of each can fill two CPUs, some at real-time priority.
 test-slow: modules ## the cluster and system tiers, with their long cases
-	$(call run,cluster$(COMMA)system$(COMMA)long,-p 2 -timeout 4h $(call tagged,(cluster|system)))
+	$(call run,cluster$(COMMA)system$(COMMA)long,-p 1 -timeout 4h $(call tagged,(cluster|system)))
 
 test-timing: modules ## the tests with limits on wall-clock time, one at a time; needs an idle machine
 	$(call run,timing,-p 1 -timeout 2h $(filter-out %/bench/,$(call tagged,timing)))
