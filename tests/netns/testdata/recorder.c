@@ -228,6 +228,7 @@ static cs_error_t connect_join(cpg_handle_t *h, int forever)
 		joined = fin_sent = 0;
 		stamp('I');
 		fprintf(out, " %u %u %" PRIu64 "\n", self, (unsigned)getpid(), incarnation);
+		fflush(out); /* the others can see the join of a process that is killed before the call returns */
 		for (;;) {
 			rc = cpg_join(*h, &group);
 			if (rc != CS_ERR_TRY_AGAIN || want_end)
