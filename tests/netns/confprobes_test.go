@@ -118,9 +118,8 @@ func confLossProbes() []confProbe {
 		{key: "totem.miss_count_const", on: lossy, value: "12", timed: true, long: true, see: func(l *confLab) string {
 			return l.visitsUntil(func(p confPacket) bool { t, ok := p.token(2); return ok && len(t.RTR) > 0 })
 		}},
-		{key: "totem.fail_recv_const", on: lossy, value: "500", within: 5, timed: true, long: true, see: func(l *confLab) string {
-			return l.visitsUntil(func(p confPacket) bool { return p.totem(2, wire.TypeJoin) })
-		}},
+		{key: "totem.fail_recv_const", on: lossy, value: "500", means: confMeans{"2500": confBothLimits}, within: 5, timed: true, long: true,
+			see: (*confLab).visitsUntilLeaving},
 		{key: "totem.cancel_token_hold_on_retransmit", on: lossy, value: "yes", timed: true, long: true, see: (*confLab).cancelsHold},
 	}
 }

@@ -4,6 +4,7 @@ package netns
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"net"
@@ -208,6 +209,20 @@ func (l *confLab) visitsUntil(event func(confPacket) bool) (text string) {
 	return text
 }
 
+const confBothLimits = "the later of 2500 rotations and token + consensus"
+
+// visitsUntilLeaving counts the token visits for which node 2 misses a message before it leaves the ring.
+func (l *confLab) visitsUntilLeaving() string {
+	var first, last time.Time
+	text := l.visitsUntil(func(p confPacket) bool {
+		first, last = cmp.Or(first, p.at), p.at
+		return p.totem(2, wire.TypeJoin)
+	})
+	detection := confNumber(l.get("runtime.config.totem.token")) + confNumber(l.get("runtime.config.totem.consensus"))
+	later := min(confNumber(text)/2500, float64(last.Sub(first).Milliseconds())/detection)
+	return confChoose(later > 0.95 && later < 1.1, confBothLimits, text)
+}
+
 // cancelsHold reports whether the token keeps rotating while a retransmission is pending.
 func (l *confLab) cancelsHold() string {
 	// Without that, each message of the sender, one a second, causes some 30 rotations, and the receiver 300 more.
@@ -279,21 +294,22 @@ func (l *confLab) pingInterval() string {
 	return confMillis(l.gaps(3, nil, func(p confPacket) bool { return p.knet(1, packet.Ping) })[1])
 }
 
-// pingTimeout is the time from the last pong of node 2 until node 1 marks the link down.
+// pingTimeout is the time from the last pong of node 2 until node 1 marks the link down. It cuts the link, because the late pongs
+// of a paused node would extend the next timeout.
 func (l *confLab) pingTimeout() string {
 	var pong time.Time
-	defer l.resume(2)
 	l.logged(confPatience, `(link: 0 is down)`, func() {
 		l.sniff(confPatience, nil, func(p confPacket) bool {
 			pong = p.at
 			return p.knet(2, packet.Pong)
 		})
-		l.Node(2).Pause()
+		l.Partition([]int{1}, []int{2})
 	})
 	silence := time.Since(pong)
-	// The daemon extends the timeout by twice the average latency, which earlier pauses have raised.
-	latency := time.Duration(confNumber(l.get("stats.knet.node2.link0.latency_ave"))) * time.Microsecond
-	return confMillis(silence - 2*latency)
+	l.logged(confPatience, `(link: 0 is up)`, l.Heal)
+	l.multicast()
+	l.awaitMembers()
+	return confMillis(silence)
 }
 
 // discoveryInterval is the time in seconds between two path MTU discoveries of node 1.
