@@ -325,12 +325,13 @@ var Schema = []Key{
 		a second in any case. Set it together with knet_ping_timeout, and well below it. Upstream nodes send at most one ping every
 		200 ms.`},
 	{Name: "totem.interface.N.knet_ping_timeout", Type: u32, Default: "token / knet_pong_count", Unit: "ms", Help: `
-		Time without a ping response after which the link is marked down. A lower value fails over sooner, and can make
+		Time without a ping response after which the link is marked down. The recent round trip and four times its variation
+		are added, which can be seconds just after the peer was paused. A lower value fails over sooner, and can make
 		a congested link flap. Keep it well below token, so that failover to another link precedes a membership change.
 		Upstream with libknet 1.27 or later refuses values below 200.`},
 	{Name: "totem.interface.N.knet_ping_precision", Type: u32, Default: "2048", Help: `
-		Number of samples in the moving average of the link's latency, which is reported in the statistics and extends
-		the ping timeout. Lower it to follow changes faster, at the cost of a noisier value.`},
+		Number of samples in the moving average of the link's latency, which is reported in the statistics.
+		Lower it to follow changes faster, at the cost of a noisier value.`},
 	{Name: "totem.interface.N.knet_pong_count", Type: u32, Default: "2", Help: `
 		Number of ping responses that a link must exceed before it is marked up. Raise it to keep a flapping link out of
 		use for longer. That also shortens the default ping interval and timeout.`},
