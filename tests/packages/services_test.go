@@ -21,7 +21,7 @@ func TestOptionalServices(t *testing.T) {
 	update(s, "ours.list")
 	s.run("apt-get install -y corosync corosync-plugin corosync-plugin-dev libcman-dev")
 
-	// Node 2 is configured, and never starts.
+	// Node 2 is configured, and never starts. Without a delay, node 1 does not wait for its turn, which depends on the time of day.
 	conf := strings.NewReplacer(
 		"corosync_votequorum\n", "corosync_votequorum\ntwo_node: 1\nwait_for_all: 0\n",
 		"nodelist {\n", "service {\nname: corosync_fence\n}\nnodelist {\nnode {\nring0_addr: 192.0.2.2\nname: n2\nnodeid: 2\n}\n",
@@ -31,6 +31,7 @@ func TestOptionalServices(t *testing.T) {
 cat >/etc/corosync/fence.conf <<'END'
 action: off
 startup_delay: 0s
+delay: 0s
 device {
 	node: n2
 	agent: fence_dummy
