@@ -109,7 +109,8 @@ func TestChangesUnderPacemaker(t *testing.T) {
 			})
 		}
 		converged(n1, n2)
-		expect(n2, n2.run("corosync-quorumtool -s"), "2Node")
+		// Pacemaker has no fence device here, so quorum needs both nodes.
+		expect(n2, n2.run("corosync-quorumtool -s | tr -s ' '"), "Total votes: 2\nQuorum: 2 \nFlags: Quorate \n")
 		unaffected("shrinking to two", "3 4 3")
 
 		besideManagers(n1, n2)
