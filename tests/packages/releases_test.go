@@ -25,7 +25,7 @@ func releasePackages(t *testing.T, commit string) string {
 		// The recipe takes its version and its list of files from git, so it needs a clone.
 		clone := t.TempDir()
 		harness.Run(t, "sh", "-ec", `git clone -q --shared --no-checkout ../.. "$0"; git -C "$0" checkout -q "$1"`, clone, commit)
-		if commit == release.Second {
+		if release.PatchesRuntime(commit) {
 			harness.UnpatchRuntime(t, clone)
 		}
 		harness.Run(t, "sh", "-ec", `cd "$0"; git diff --name-only | git update-index --assume-unchanged --stdin

@@ -33,6 +33,9 @@ func All() []string { return []string{First, Second, Third, Fourth} }
 // LiveUpgradable returns the releases that support live upgrades and replicated services, oldest first.
 func LiveUpgradable() []string { return All()[1:] }
 
+// PatchesRuntime reports whether the C libraries of a release need [harness.UnpatchRuntime] to build.
+func PatchesRuntime(commit string) bool { return commit == First || commit == Second }
+
 // BuildEnv is added to the environment to build a source tree. The variables of an outer make, and a repository around
 // the tree, must not affect the build. The compiler flags are those of .ci/run: all trees then share the build cache
 // for the packages that they have in common.
@@ -57,7 +60,7 @@ func Installed(t testing.TB, commit string) string {
 	source := Source(t, commit)
 	harness.Require(t, "make", "gcc", "/usr/include/qb/qbhdb.h")
 	return cached(t, commit+"-install-"+runtime.Version(), func(dir string) error {
-		if commit == Second {
+		if PatchesRuntime(commit) {
 			copied := t.TempDir()
 			harness.Run(t, "cp", "-a", source+"/.", copied)
 			harness.UnpatchRuntime(t, copied)

@@ -25,8 +25,8 @@ func main() {
 }
 `
 
-// UnpatchRuntime makes a source tree of release 0.2.0 build its C libraries on the unpatched Go runtime. Its patches apply only
-// to Go 1.26, and it has no fallback. The code of the libraries is unchanged.
+// UnpatchRuntime makes a source tree of release 0.1.0 or 0.2.0 build its C libraries on the unpatched Go runtime. Its patches
+// apply only to Go 1.26, and it has no fallback. The code of the libraries is unchanged.
 func UnpatchRuntime(t testing.TB, tree string) {
 	t.Helper()
 	Must(t, os.WriteFile(filepath.Join(tree, "libcorosync-go/core/overlay/main.go"), []byte(startOnly), 0o644))
