@@ -12,7 +12,7 @@ access_key() {
 	timeout 30 /usr/sbin/corosync-cmapctl "$option" "$key" "$@" 2>/dev/null || true
 }
 
-has_read_only_access() { /usr/sbin/corosync -v 2>/dev/null | grep -qw read_only; }
+has_read_only_access() { timeout 30 /usr/sbin/corosync -v 2>/dev/null | grep -qw read_only; }
 
 revoke_full_access() {
 	rm -f "$full_access"

@@ -18,7 +18,7 @@ daemon_needs_restart() {
 # keeps_cipher FILE fails if the installed daemon is a build of upstream 3.2 or later that always encrypts, and uses its
 # default cipher for this file. It does so without a cipher, and for the long names. corosync-go would form a ring of its own.
 keeps_cipher() {
-	case $(corosync -v 2>/dev/null) in
+	case $(timeout 30 corosync -v 2>/dev/null) in
 	*corosync-go* | *" unencrypted"* | *"version '3."[01].*) return 0 ;;
 	*"version '3."*) ;;
 	*) return 0 ;;
