@@ -70,8 +70,16 @@ func TestShortcutTrailersInBothByteOrders(t *testing.T) {
 }
 
 func FuzzShortcutTrailers(f *testing.F) {
-	write := func(s Shortcuts) []byte { return s.Append(new(Token).Append(nil)) }
+	// The trailer of release 0.4.0 ends before two words that then count as 0. It is the shortest form of such a value.
+	write := func(s Shortcuts) []byte {
+		b := s.Append(new(Token).Append(nil))
+		if s.Accepting == 0 && s.Confirmed.Uint32() == 0 && s.Rest == NoRest {
+			return b[:len(b)-8]
+		}
+		return b
+	}
 	f.Add(write(someShortcuts))
+	f.Add(write(Shortcuts{Capable: 1}))
 	f.Add(someSequencing.Append(nil))
 	f.Add(new(RoundTrip).Append(nil))
 	f.Add(someReceipt.Append(nil))
