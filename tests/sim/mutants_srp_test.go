@@ -69,7 +69,7 @@ var srpMutants = []codeMutant{
 
 	{name: "transitional configuration left out", file: fileOperational, seeds: 20, edits: []edit{
 		{"m.recovery.oldHigh))}})\n", "m.recovery.oldHigh))}})\n	if MUTANT {\n		m.outputs = m.outputs[:len(m.outputs)-1]\n	}\n"}}},
-	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, edits: []edit{
+	{name: "recovered messages are forgotten", file: fileOperational, seeds: 30, slow: true, plan: "gaps", edits: []edit{
 		{"	m.unwrapRecovered()\n", "	if !MUTANT {\n		m.unwrapRecovered()\n	}\n"}}},
 	{name: "messages behind gaps are forgotten", file: fileOperational, seeds: 300, slow: true, edits: []edit{
 		{"	m.order.deliverBehindGaps(m.recovery.oldHigh, m.recovery.deliverMemb, m.deliverItem)\n",
