@@ -92,7 +92,10 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 	}
 	time.Sleep(last / 2)
 	half := rings()
-	said := c.Node(4).Exec("corosync-cmapctl")
+	judged, said := !strings.Contains(daemons, "c"), ""
+	if judged { // the C daemon does not respond while its ring keeps changing
+		said = c.Node(4).Exec("corosync-cmapctl")
+	}
 	time.Sleep(last / 2)
 	end := rings()
 	all, longest := history.Doubled(c.watched())
@@ -105,11 +108,17 @@ func partialNetwork(t *testing.T, daemons, name string, cuts [][2]int, last time
 	}
 	healed := time.Now()
 	c.WaitRing(formTimeout)
-	whole := time.Since(healed)
+	// The logs have the time: on shared CPUs, querying all nodes takes longer than the merge.
+	var merged time.Time
+	c.Eventually(formTimeout, func() (err error) {
+		merged, err = LastSynced(c.Nodes)
+		return err
+	})
+	whole := merged.Sub(healed)
 	c.WaitQuorate(formTimeout, true)
 	c.logf("%s, %s: %d new rings on a node in %v, %d in the second half; two quorums for %v, at most %v at a time; whole after %v",
 		name, daemons, most, last, late, all.Round(time.Millisecond), longest.Round(time.Millisecond), whole.Round(time.Millisecond))
-	if strings.Contains(daemons, "c") {
+	if !judged {
 		return
 	}
 	if longest > doubledMax {
