@@ -31,6 +31,8 @@ func TestRelayTopologies(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := newLoadedCluster(t, encryptedKnet(t, 4), Load{Rate: 200, Size: "64:8000"})
+			// The wait for a direct path follows its round trip, and daemons that start together answer their first pings late.
+			time.Sleep(15 * time.Second)
 			for _, cut := range cuts {
 				c.Silence(cut[0], cut[1])
 			}
