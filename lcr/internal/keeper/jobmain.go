@@ -194,7 +194,7 @@ func hasChildren() bool {
 func terminate(s syscall.Signal, childless, lost <-chan struct{}) {
 	if s != 0 {
 		go func() {
-			for _, p := range descendants(os.Getpid()) {
+			for _, p := range parentsFirst(descendants(os.Getpid())) {
 				_ = p.signal(s) // one that survives is reported later
 				p.close()
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -86,6 +87,22 @@ func descendants(root int) (list []process) {
 	for p := range eachDescendant(root) {
 		list = append(list, p)
 	}
+	return list
+}
+
+// parentsFirst sorts processes for a signal. A shell whose child gets it first goes on to its next command, or exits
+// without running its trap.
+func parentsFirst(list []process) []process {
+	parents, depths := map[int]int{}, map[int]int{}
+	for _, p := range list {
+		parents[p.pid] = p.parent()
+	}
+	for pid, above := range parents {
+		for ; parents[above] != 0 && depths[pid] < len(list); above = parents[above] { // reused IDs could form a cycle
+			depths[pid]++
+		}
+	}
+	slices.SortStableFunc(list, func(a, b process) int { return depths[a.pid] - depths[b.pid] })
 	return list
 }
 
