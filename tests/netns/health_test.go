@@ -171,6 +171,8 @@ func TestMaintenance(t *testing.T) {
 	t.Parallel()
 	l := newIncidentLab(t, Options{Transport: Knet, Links: 2})
 	l.muteHost()
+	// A command sees the change of the one before it.
+	l.Node(1).Exec("sh", "-ec", `for i in 1 2 3; do "$0" --mute restless; "$0" --unmute restless; done`, l.status)
 	l.Node(1).Exec(l.status, "--mute", "late", "--for", "0")
 	for _, n := range slices.Concat(l.Nodes, l.Nodes[:1]) {
 		other := l.Node(n.ID%3 + 1)
