@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/corosync-go/corosync/daemon/clock"
+	"github.com/corosync-go/corosync/daemon/icmap"
 	"github.com/corosync-go/corosync/daemon/internal/conf/readonly"
 	"github.com/corosync-go/corosync/daemon/service"
 	"github.com/corosync-go/corosync/daemon/totem"
@@ -53,6 +54,7 @@ type Engine struct {
 	left    []uint32 // of the transitional configuration
 
 	told   told // the last answer of this node
+	mutes  *icmap.Tracker
 	census census
 
 	traffic readonly.Budget // of read-only clients
@@ -81,14 +83,19 @@ func (e *Engine) Info() service.Info {
 	}
 }
 
-// Init keeps the API.
-func (e *Engine) Init(api service.API) error {
+// Init keeps the API. A changed mute ends the reuse of a response, so that the next command sees it.
+func (e *Engine) Init(api service.API) (err error) {
 	e.api = api
-	return nil
+	e.mutes, err = api.DB().TrackNow(ipcmsg.MutePrefix, icmap.EventAny|icmap.EventPrefix,
+		func(icmap.Event, string, icmap.Value, icmap.Value) { e.told = told{} })
+	return err
 }
 
 // Exit drops the responses that wait for the disk.
-func (e *Engine) Exit() { e.census.deferred = nil }
+func (e *Engine) Exit() {
+	e.census.deferred = nil
+	e.api.DB().Untrack(e.mutes)
+}
 
 // Lib returns the functions for clients.
 func (e *Engine) Lib() []service.LibFunc {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/corosync-go/corosync/libcorosync-go/cmap"
 	"github.com/corosync-go/corosync/libcorosync-go/cserr"
-	"github.com/corosync-go/corosync/libcorosync-go/internal/call"
 	"github.com/corosync-go/corosync/libcorosync-go/ipcmsg"
 )
 
@@ -89,8 +88,6 @@ func (r *runner) mute(ctx context.Context, id string, nodes []string, d time.Dur
 		until, result = 0, "no longer muted"
 	}
 	if err = r.within(ctx, func(ctx context.Context) error { return storeMutes(ctx, names, until) }); err == nil {
-		// The daemon reuses its last response for 100 ms, which would hide the change from the next command.
-		_ = call.Pause(ctx, moment) // the change is stored even if this is interrupted
 		if len(ids) > 0 {
 			id += " on " + c.names(ids)
 		}
