@@ -15,23 +15,39 @@ daemon_needs_restart() {
 	timeout 30 /usr/sbin/corosync-cmapctl -g runtime.replace.program 2>&1 | grep -q CS_ERR_NOT_EXIST
 }
 
-# keeps_cipher FILE fails if the installed daemon is a build of upstream 3.2 or later that always encrypts, and uses its
-# default cipher for this file. It does so without a cipher, and for the long names. corosync-go would form a ring of its own.
+# Sets $options to the daemon's options, from the files that its unit reads, and $conf to the configuration file.
+read_options() {
+	for f in /etc/default/corosync /etc/sysconfig/corosync; do [ ! -r "$f" ] || command . "$f" || :; done
+	options="${COROSYNC_OPTIONS:-} ${OPTIONS:-}"
+	conf=/etc/corosync/corosync.conf
+	while getopts :c:l: option $options; do [ "$option" != c ] || conf=$OPTARG; done
+}
+
+# keeps_cipher FILE [VERSION] fails if upstream 3.2 or later uses its default cipher for this file, and corosync-go another.
+# The node would form a ring of its own. Upstream does so without a cipher, and for the long names. VERSION is that of a
+# removed package, which counts as a standard build.
 keeps_cipher() {
-	case $(timeout 30 corosync -v 2>/dev/null) in
-	*corosync-go* | *" unencrypted"* | *"version '3."[01].*) return 0 ;;
-	*"version '3."*) ;;
+	case $(timeout 30 corosync -v 2>/dev/null || echo "version '${2:-}'") in
+	*corosync-go* | *+go* | *"version '3."[01].*) return 0 ;;
+	*"version '3."*" unencrypted"*) default=none ignored='aes-(128|192|256)-cbc' ;;
+	*"version '3."*) default=aes256 ignored='aes-(128|192)-cbc' ;;
 	*) return 0 ;;
 	esac
-	if grep -Eq '^[[:space:]]*(crypto_cipher|secauth)[[:space:]]*:' "$1" &&
-		! grep -Eq '^[[:space:]]*crypto_cipher[[:space:]]*:[[:space:]]*aes-1(28|92)-cbc' "$1"; then
-		return 0
+	if ! grep -Eq "^[[:space:]]*crypto_cipher[[:space:]]*:[[:space:]]*$ignored" "$1"; then
+		if [ $default = none ] || grep -Eq '^[[:space:]]*(crypto_cipher|secauth)[[:space:]]*:' "$1"; then
+			return 0
+		fi
 	fi
 	cat >&2 <<TEXT
-The installed daemon encrypts with its default, aes256. The new one would not, and could not join its cluster.
-Set crypto_cipher to aes256 in the totem section of $1. That changes nothing for the installed daemon.
+Upstream corosync uses its default cipher, $default, with this file. The new daemon would not, and could not join its cluster.
+Set crypto_cipher to $default in the totem section of $1. That changes nothing for upstream's daemon.
 TEXT
 	return 1
+}
+
+# warn_of_cipher DAEMON is for a first installation, where nothing shows which release the other nodes run.
+warn_of_cipher() {
+	[ ! -e "$conf" ] || "$1" -t $options 2>&1 | sed -n '/pstream 3\.2/s/^/corosync: warning: /p' >&2
 }
 
 policy_forbids_reload() {

@@ -196,20 +196,24 @@ cp -a %{root}/. %{buildroot}
 
 %pre
 %include %{live_upgrade}
-if [ -e /etc/corosync/corosync.conf ] && [ -z "${COROSYNC_SKIP_CHECK:-}" ]; then
-    keeps_cipher /etc/corosync/corosync.conf || exit 1
+read_options
+if [ -e "$conf" ] && [ -z "${COROSYNC_SKIP_CHECK:-}" ]; then
+    keeps_cipher "$conf" || exit 1
 fi
 
 # An upgrade restarts nothing: the administrator says when a node leaves. So a configuration that the new
 # daemon refuses does no harm yet, but must be known.
 %post
+%include %{live_upgrade}
+read_options
 [ -x /usr/bin/systemctl ] && systemctl daemon-reload >/dev/null 2>&1 || :
 if [ "$1" -eq 1 ]; then
+    warn_of_cipher /usr/sbin/corosync
     # A unit that was enabled under corosync-go stays enabled.
     for unit in corosync.service corosync-notifyd.service; do
         { systemctl is-enabled "$unit" || systemctl --no-reload preset "$unit"; } >/dev/null 2>&1 || :
     done
-elif [ -e /etc/corosync/corosync.conf ] && ! reason=$(/usr/sbin/corosync -t 2>&1 >/dev/null); then
+elif [ -e "$conf" ] && ! reason=$(/usr/sbin/corosync -t $options 2>&1 >/dev/null); then
     echo "corosync: do not restart yet; the new daemon would fail to start with this configuration:" >&2
     echo "$reason" >&2
 fi

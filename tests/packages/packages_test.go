@@ -300,6 +300,8 @@ func TestFirst(t *testing.T) {
 		swap(s, "apt-get install -y --allow-downgrades corosync="+old, theirs)
 		swap(s, "apt-get install -y corosync", ours)
 		s.run("apt-get purge -y corosync")
+		s.run("rm -rf /etc/corosync && apt-get install -y corosync && echo '# edited' >>/etc/corosync/corosync.conf")
+		s.run("apt-get purge -y corosync && ls /etc/corosync/authkey && apt-get install -y corosync && apt-get purge -y corosync")
 		s.run("mkdir -p /etc/corosync\n" + key + "cat >/etc/corosync/corosync.conf <<'END'\n" + configuration(0) + "END")
 		s.run("apt-get install -y corosync && apt-get purge -y corosync")
 		s.run("grep -q 'cluster_name: test' /etc/corosync/corosync.conf")

@@ -78,7 +78,7 @@ func (l *linter) combinations() {
 	}
 	if s := config.Last(l.top, "totem.crypto_cipher"); slices.Contains([]string{"aes-128-cbc", "aes-192-cbc", "aes-256-cbc"}, s.Value) {
 		l.report(s.Line, "upstream 3.2 accepts %s but uses its default cipher, aes256 in standard builds, which can split a mixed cluster; "+
-			"write aes256 to match such nodes, or else aes%s", s.Value, s.Value[4:7])
+			"write the short name of the cipher that the other nodes use", s.Value)
 	}
 	if s := config.Last(l.top, "totem.secauth"); s.Value == "on" && config.Last(l.top, "totem.crypto_cipher").Value == "none" &&
 		config.Last(l.top, "totem.crypto_hash").Value == "none" {
