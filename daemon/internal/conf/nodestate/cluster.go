@@ -69,6 +69,12 @@ func (b *Backup) SetAside(n Node) error {
 	return nil
 }
 
+// CIBLists reports whether Pacemaker's stored configuration has a node.
+func CIBLists(name string) bool {
+	cib, _ := os.ReadFile(filepath.Join(CIBDir, "cib.xml"))
+	return bytes.Contains(cib, []byte(` uname="`+name+`"`))
+}
+
 // PacemakerRunning reports whether Pacemaker has its socket in this network namespace.
 func PacemakerRunning() bool {
 	sockets, _ := os.ReadFile("/proc/net/unix")

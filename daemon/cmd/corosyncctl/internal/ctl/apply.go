@@ -36,16 +36,11 @@ func (s *session) apply(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := s.weigh(risks...); err != nil {
-		s.showDiff("running", state.Text, args[0], text)
-		return err
-	}
-	s.print(planText(&api.Plan{Risks: risks}))
 	summary := applySummary + args[0]
 	if n, ok := revisionOf(text); ok {
 		summary += fmt.Sprint(basedOn, n)
 	}
-	return s.change(ctx, api.Request{Summary: summary}, replaceWith(state.Text, text))
+	return s.change(ctx, api.Request{Summary: summary}, replaceWith(state.Text, text), risks...)
 }
 
 // unseenEdits returns a risk if a file undoes changes that were made after the version from which it descends.

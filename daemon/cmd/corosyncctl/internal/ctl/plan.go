@@ -3,19 +3,23 @@ package ctl
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/corosync-go/corosync/daemon/internal/conf/api"
+	"github.com/corosync-go/corosync/daemon/internal/conf/editor"
 )
 
-// change prints the plan of a transaction, and then carries it out unless this is a dry run.
-func (s *session) change(ctx context.Context, r api.Request, change edit) error {
+// change prints the plan of a transaction, and then carries it out unless this is a dry run. The risks are those that the
+// members do not see.
+func (s *session) change(ctx context.Context, r api.Request, change edit, risks ...api.Finding) error {
 	r.Force, r.Accept, r.DryRun = s.force, s.accepted, true
 	a, err := s.transact(ctx, r, change)
 	if s.showPlan(a); err == nil || a.Outcome == api.NeedsForce {
 		var more []api.Finding
-		more, err = s.checkDropped(ctx, a, risksOf(err))
-		s.print(planText(&api.Plan{Risks: more}))
+		if more, err = s.checkDropped(ctx, a, slices.Concat(risks, risksOf(err))); err == nil {
+			s.print(planText(&api.Plan{Risks: slices.Concat(risks, more)}))
+		}
 	}
 	if err == nil && s.dryRun && a.Outcome == api.Done {
 		s.say("Dry run: all members accept the change. Nothing was changed.")
@@ -23,7 +27,9 @@ func (s *session) change(ctx context.Context, r api.Request, change edit) error 
 	}
 	if err == nil && a.Plan != nil && len(a.Plan.Dropped) > 0 {
 		change, err = s.retireDropped(ctx, a)
+		r.Accept = slices.Concat(r.Accept, inherentRisks) // these nodes are absent now, which must not refuse the rest
 	}
+	gone := a.omitted()
 	if r.DryRun = false; err == nil && a.Outcome == api.Done {
 		a, err = s.transact(ctx, r, change)
 	}
@@ -35,6 +41,11 @@ func (s *session) change(ctx context.Context, r api.Request, change edit) error 
 		s.say("No change: all members have this configuration.")
 	default:
 		s.say("Revision %d is active on all members.", a.Revision)
+	}
+	for _, node := range gone {
+		if !slices.ContainsFunc(nodesOf(a.text), func(n editor.Node) bool { return n.String() == node.String() }) { // it may have a new ID
+			s.removeFromPacemaker(ctx, node)
+		}
 	}
 	return nil
 }

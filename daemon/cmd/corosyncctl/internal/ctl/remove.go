@@ -67,6 +67,17 @@ func (s *session) planRemoval(ctx context.Context, node editor.Node) (attempt, e
 	return a, err
 }
 
+// omitted returns the nodes that the running file lists, and the new one does not.
+func (a attempt) omitted() []editor.Node {
+	if a.text == nil {
+		return nil
+	}
+	return slices.DeleteFunc(nodesOf(a.state.Text), func(n editor.Node) bool {
+		_, listed := nodeWithID(a.text, n.ID)
+		return listed || n.ID == 0
+	})
+}
+
 // checkDropped finds out whether the nodes that a file omits can go, before any of them loses its vote. It reports their risks
 // together with the others of the change, and returns those that it has added to the plan.
 func (s *session) checkDropped(ctx context.Context, a attempt, risks []api.Finding) (more []api.Finding, err error) {
@@ -86,10 +97,8 @@ func (s *session) checkDropped(ctx context.Context, a attempt, risks []api.Findi
 		}
 	}
 	var gone []uint32
-	for _, n := range nodesOf(a.state.Text) {
-		if _, listed := nodeWithID(a.text, n.ID); !listed && n.ID != 0 && a.text != nil {
-			gone = append(gone, n.ID)
-		}
+	for _, n := range a.omitted() {
+		gone = append(gone, n.ID)
 	}
 	more, err = s.departureRisks(ctx, gone)
 	if err != nil {
@@ -183,6 +192,10 @@ func (s *session) retireDropped(ctx context.Context, a attempt) (_ edit, err err
 
 func (s *session) removeFromPacemaker(ctx context.Context, node editor.Node) {
 	if !nodestate.PacemakerRunning() {
+		if nodestate.CIBLists(node.String()) {
+			s.note("Warning: Pacemaker does not run here, and still lists %[1]s, so it may fence that host when it starts. "+
+				"Do not reuse the host until you have run 'crm_node --force --remove %[1]s' on a member.", node)
+		}
 		return
 	}
 	if err := host.RemoveFromPacemaker(ctx, node.String()); err != nil {
