@@ -122,6 +122,8 @@ func (l *linter) section(path string, body []config.Statement) {
 		switch key := keys[name]; {
 		case s.Section && slices.Contains(sections, name):
 			l.section(name, s.Body)
+		case s.Section && name == "service":
+			l.serviceKeys(s.Body)
 		case s.Section:
 			l.unknownSection(path, s)
 		case path == "nodelist.node" && linkOfAddr(s.Name) >= 0:

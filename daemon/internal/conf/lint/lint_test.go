@@ -38,6 +38,7 @@ func TestProblems(t *testing.T) {
 		"Quorum {\nprovider: x\n}":                                           `f:1: unknown section "Quorum" is ignored with all its keys; did you mean quorum?`,
 		"totem {\nquorum {\n}\n}":                                            "f:2: section quorum is ignored in section totem; it belongs at the top level",
 		"interface {\n}":                                                     "it belongs in section totem",
+		"service {\nname: a\ndurabel: yes\nver: 0\n}":                        "did you mean durable?",
 		"totem {\nToken: 9000\n}":                                            "did you mean token?",
 		"totem {\ntoekn: 9000\n}":                                            "did you mean token?",
 		"totem {\ncluster-name: a\n}":                                        "did you mean cluster_name?",

@@ -99,6 +99,15 @@ func (l *linter) unknownKey(path string, s *config.Statement) {
 	}
 }
 
+// serviceKeys reports misspellings of the keys that the daemon reads. The others belong to the service.
+func (l *linter) serviceKeys(body []config.Statement) {
+	for _, s := range body {
+		if right := nearest([]string{"name", "program", "durable", "quota"}, s.Name); !s.Section && right != "" && right != s.Name {
+			l.report(s.Line, "the daemon ignores the key %q; did you mean %s?", s.Name, right)
+		}
+	}
+}
+
 func (l *linter) unknownSection(path string, s *config.Statement) {
 	known, name := allSections, join(path, s.Name)
 	i := slices.IndexFunc(known, func(k string) bool { _, word := split(k); return word == s.Name })
