@@ -48,7 +48,10 @@ func (n *Node) voteWaits() bool { return n.Device == deviceNotVoting && n.keys[k
 // quorumIsDue reports whether only the wait for the device's vote withholds quorum.
 func (c *Cluster) quorumIsDue() bool {
 	here, total := c.Node(c.Here), c.Votes+c.deviceVotes()
-	return here != nil && here.voteWaits() && total >= c.Needed && (c.key(keyWaitForAll) != "1" || total >= c.Expected)
+	if c.key(keyWaitForAll) == "1" && (total < c.Expected || c.Device != nil && c.Device.Witness && 2*c.Votes <= c.listedVotes()) {
+		return false
+	}
+	return here != nil && here.voteWaits() && total >= c.Needed
 }
 
 func (c *Cluster) noQuorumText() string {

@@ -30,6 +30,10 @@ func TestQuorumCauses(t *testing.T) {
 		{want: "earlier membership", change: func(c *Cluster) { c.Needed = 3 }, override: true},
 		{want: "would suffice", change: device(deviceNotVoting, 1), override: true},
 		{want: "counts within 27 s", key: keyVoteWait + "=26250", change: device(deviceNotVoting, 1)},
+		{want: "After a start", key: keyVoteWait + "=8000", override: true, change: func(c *Cluster) {
+			device(deviceNotVoting, 1)(c)
+			c.Device.Witness, c.Expected, c.Nodes[0].keys[keyWaitForAll] = true, 2, "1"
+		}},
 		{want: "refuse quorum", key: keyVetoed + "=1"},
 		{want: "config-outdated", key: findingsPrefix + "config-outdated=x"},
 		{want: "provider mine", key: "quorum.provider=mine"},

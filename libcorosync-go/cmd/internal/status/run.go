@@ -88,7 +88,7 @@ func failure(plugin bool, err error) error {
 }
 
 var (
-	errNotRunning = errors.New("corosync-go is not running on this node; with upstream corosync, use corosync-quorumtool")
+	errNotRunning = errors.New("corosync-go is not running on this node; see systemctl status corosync, or with upstream corosync, use corosync-quorumtool")
 	errDenied     = errors.New("permission denied: run as root, or see uidgid in corosync.conf(5)")
 	errShmFull    = errors.New("/dev/shm is full, so no client can connect; delete unused files there, or enlarge it")
 	errNoResponse = errors.New("the daemon does not respond")
