@@ -1,4 +1,4 @@
-//go:build cluster || system
+//go:build cluster
 
 package ctl
 
