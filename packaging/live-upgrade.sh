@@ -29,10 +29,13 @@ read_options() {
 keeps_cipher() {
 	case $(timeout 30 corosync -v 2>/dev/null || echo "version '${2:-}'") in
 	*corosync-go* | *+go* | *"version '3."[01].*) return 0 ;;
-	*"version '3."*" unencrypted"*) default=none ignored='aes-(128|192|256)-cbc' ;;
-	*"version '3."*) default=aes256 ignored='aes-(128|192)-cbc' ;;
+	*"version '3."*" unencrypted"*) default=none ;;
+	*"version '3."*) default=aes256 ;;
 	*) return 0 ;;
 	esac
+	! grep -Eq '^[[:space:]]*secauth[[:space:]]*:[[:space:]]*on[[:space:]]*$' "$1" || default=aes256
+	ignored='aes-(128|192)-cbc'
+	[ $default != none ] || ignored='aes-(128|192|256)-cbc'
 	if ! grep -Eq "^[[:space:]]*crypto_cipher[[:space:]]*:[[:space:]]*$ignored" "$1"; then
 		if [ $default = none ] || grep -Eq '^[[:space:]]*(crypto_cipher|secauth)[[:space:]]*:' "$1"; then
 			return 0

@@ -49,6 +49,8 @@ func TestSwitchKeepsCipher(t *testing.T) {
 		{standard, "-l other.conf", "", ""},
 		{standard + " unencrypted", "", "", ""},
 		{standard + " unencrypted", "", "crypto_cipher: aes-256-cbc", "none"},
+		{standard + " unencrypted", "", "secauth: on\ncrypto_cipher: aes-128-cbc", "aes256"},
+		{standard + " unencrypted", "", "secauth: on\ncrypto_cipher: aes-256-cbc", ""},
 		{"version '3.2.0' This is corosync-go", "", "", ""},
 		{"version '3.1.9'", "", "", ""},
 	} {
